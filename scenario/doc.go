@@ -1,4 +1,4 @@
-// Package scenario finds the bugs of a service without a written check. You list what a customer does, once and in
+// Package scenario finds the bugs of a service without a written check. You list what a client does, once and in
 // order, and how the result can be seen:
 //
 //	scenario.Run(t, faultline.Options{}, func(w *faultline.World, s *scenario.Scenario) {
@@ -9,22 +9,19 @@
 //		api.Read("GET /feeds")
 //	})
 //
-// A step changes something, and a read shows the state. The service is its own specification: runs without faults,
-// one step at a time, are the reference. All other runs must keep these promises.
+// A step changes something, and a read shows the state. The search makes many runs with races and
+// faults. A pass means that each of those runs has kept three rules:
 //
-//   - Kept. After a fault, and after a restart, every step that has succeeded still has its effect, once.
-//   - Whole. A step that has failed has happened entirely or not at all, or a retry repairs it. If it has not
-//     happened, the customer can repeat it and finish the scenario.
-//   - Serial. Two steps at once end like one of their two orders. So do a step and a periodic job.
-//   - Isolated. A read during a step sees the state before that step or after it, or a known stage.
-//   - Fresh. A read shows a step even if the read was also sent before it, at least when its cache has expired.
-//   - Answered. Every request gets an answer, unless a fault strikes it. That also holds for the reference runs.
-//   - Released. A request that is repeated, refused or abandoned releases its connections.
-//   - Upgraded. With [Scenario.UpgradeFrom], the working tree starts on the data of an old release, and keeps it.
+//  1. Some serial run explains all that the client saw: the responses, the state on every replica,
+//     and the state after a restart. A failed step is optional in that run. This is
+//     linearizability, with the service as its own model, as in Line-Up.
+//  2. Everything ends, and the service recovers without help.
+//  3. What a request has taken comes back.
 //
-// A refusal that leaves the state right is a note, and no failure. Fields that differ between reference runs, such as
-// generated IDs, are not compared. A pass lists them, and names the steps that no read can see.
+// Correct services bend these rules in known ways, such as with a cache that expires. A pass names
+// each tolerance that it has needed. It also lists the fields that vary between serial runs, and
+// the steps that no read can see.
 //
-// [Scenario.HTTP] is a thin layer over [Scenario.Step] and [Scenario.Read], which take any Go function.
-// docs/scenarios.md is the guide.
+// Steps and reads are requests of [Scenario.HTTP], or Go functions such as calls of a gRPC client.
+// Both get the same verdict. docs/scenarios.md is the guide.
 package scenario

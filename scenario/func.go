@@ -6,10 +6,11 @@ import (
 	"github.com/hmdsefi/faultline/scenario/internal/engine"
 )
 
-// Func is a step or a read as Go code. It runs on the customer's node, and may run twice at the same time.
+// Func is a step or a read as Go code. It runs on the client's node, and may run twice at the same time.
 //
-// A string or a []byte that it returns is taken as the body of an answer. Other values are taken as their JSON.
-// An error of a step means that the step may or may not have happened.
+// A string or a []byte that it returns is taken as the body of a response. Other values are taken as their JSON.
+// An error of a step means that the step may or may not have happened. The gRPC status of the error,
+// or else the last HTTP status that the function has got, tells a refusal from a server error.
 type Func func(c *Call) (any, error)
 
 func (f Func) impl() engine.Func {
@@ -25,14 +26,14 @@ func (f Func) impl() engine.Func {
 type Call struct {
 	// Context ends when the client gives up waiting.
 	Context context.Context
-	// Replica is 1 for the second of two steps that run at once, and otherwise 0. If the service has replicas, send
-	// the call to the replica with this index.
+	// Replica is 1 for the second of two steps that run at once, and for the second copy of a read.
+	// Otherwise it is 0. If the service has replicas, send the call to the replica with this index.
 	Replica int
 
 	impl *engine.Call
 }
 
-// Value returns a value that an earlier step has saved. If there is none, such as after a lost answer, Value ends the
+// Value returns a value that an earlier step has saved. If there is none, such as after a lost response, Value ends the
 // call as [runtime.Goexit] does. So call it first, and from the function's own goroutine.
 func (c *Call) Value(name string) string {
 	return c.impl.Value(name)

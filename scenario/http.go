@@ -25,7 +25,9 @@ type File struct {
 }
 
 // HTTP returns the API at a base URL, such as "http://app:8080". With a second URL, two steps that run at once go to
-// different replicas. Each call of HTTP has its own headers and cookies, so two APIs can stand for two users.
+// different replicas. Each read goes to every replica.
+//
+// Each call of HTTP has its own headers and cookies, so two APIs can stand for two users.
 func (s *Scenario) HTTP(base string, replicas ...string) *API {
 	return (*API)(s.impl().HTTP(base, replicas...))
 }
@@ -50,6 +52,11 @@ func (api *API) Form(request string, form url.Values, headers ...string) *Step {
 // Upload adds a step that submits a file as multipart/form-data. form has the other fields, and may be nil.
 func (api *API) Upload(request string, file File, form url.Values, headers ...string) *Step {
 	return (*Step)(api.impl().Upload(request, engine.File(file), form, headers...))
+}
+
+// Query adds a read with a body, such as a GraphQL query or a search. The body is as for [API.Step].
+func (api *API) Query(request, body string, headers ...string) {
+	api.impl().Query(request, body, headers...)
 }
 
 // Read adds a read. A status of 300 or more is a state too, such as 404 for something that does not exist yet.

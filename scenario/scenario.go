@@ -9,7 +9,7 @@ import (
 )
 
 // Run searches a scenario. setup builds the system as for [faultline.Run], and lists the steps and the reads.
-// The faults are [fault.Default] and [fault.BadHTTPCalls], unless the setup calls World.Faults.
+// The faults are [fault.Default], [fault.BadHTTPCalls] and file errors, unless the setup calls World.Faults.
 // Written checks work beside the scenario.
 //
 // Run lists one finding for each cause. Each replays, shrinks and pins like any other failure.
@@ -48,13 +48,14 @@ func (s *Scenario) Ignore(fields ...string) {
 
 // AtLeastOnce lets the read with this name repeat an item, such as a mail, after a fault has interrupted the sender.
 // A repeat still fails after a race, and after a restart of a service at rest. A lost item always fails.
+// The name can also be one route of a fake, such as "pay.example.com/oauth2/token".
 func (s *Scenario) AtLeastOnce(read string) {
 	s.impl().AtLeastOnce(read)
 }
 
 // Allow lets a field end with a value after a fault, such as the state "failed" of a job that a crash has interrupted.
 // Such a job need not have its later effects. The field is named as for [Scenario.Ignore].
-// Write a number or a boolean as its text.
+// A read during a step may show the value too. Write a number or a boolean as its text.
 func (s *Scenario) Allow(field, value string) {
 	s.impl().Allow(field, value)
 }
@@ -77,7 +78,14 @@ func (s *Scenario) UpgradeFrom(revision string) {
 // with a certificate that all nodes trust. It never restarts.
 //
 // Fake also adds a read with that name. The read lists the requests that the fake has received, except for GET, HEAD and
-// OPTIONS. Requests to one URL with the same Idempotency-Key count once.
+// OPTIONS. Each path has its own list. Requests to one URL with the same Idempotency-Key count once.
 func (s *Scenario) Fake(host string, handler http.Handler) {
 	s.impl().Fake(host, handler)
+}
+
+// IdempotencyKey names a further place for the key with which a fake counts repeated requests once.
+// name is a header, a path into a JSON body, a field of a form, or a parameter of the query.
+// The header Idempotency-Key always counts.
+func (s *Scenario) IdempotencyKey(name string) {
+	s.impl().IdempotencyKey(name)
 }

@@ -2,31 +2,31 @@ package scenario
 
 import "github.com/hmdsefi/faultline/scenario/internal/engine"
 
-// Step is something that the customer does to change the state.
+// Step is something that the client does to change the state.
 type Step engine.Step
 
 func (s *Step) impl() *engine.Step { return (*engine.Step)(s) }
 
-// Save keeps a part of the step's answer under a name, for later steps and for reads. from is one of these:
+// Save keeps a part of the step's response under a name, for later steps and for reads. from is one of these:
 //
-//   - a path into the answer's JSON, such as "id", "items.0.id" or "$.items[0].id"
+//   - a path into the response's JSON, such as "id", "items.0.id" or "$.items[0].id"
 //   - an HTTP header, such as "header:Location"
 //   - an input or a meta tag of an HTML page, such as "form:csrf_token"
-//   - the empty string, for an answer that is a single value
+//   - the empty string, for a response that is a single value
 func (s *Step) Save(name, from string) *Step {
 	s.impl().Save(name, from)
 	return s
 }
 
 // Prepare marks the step as mere preparation, such as signing in. The search tries no fault in it and does not race
-// it. If the service later refuses a request as it refuses a lost session, the customer repeats the preparations that
+// it. If the service later refuses a request as it refuses a lost session, the client repeats the preparations that
 // have supplied that request's headers, cookies and form tokens.
 func (s *Step) Prepare() *Step {
 	s.impl().Prepare()
 	return s
 }
 
-// Idempotent promises that the step is safe to repeat. The customer then repeats it after every lost answer, and it
+// Idempotent promises that the step is safe to repeat. The client then repeats it after every lost response, and it
 // must have its effect only once.
 func (s *Step) Idempotent() *Step {
 	s.impl().Idempotent()

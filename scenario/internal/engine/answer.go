@@ -16,16 +16,15 @@ import (
 type answer struct {
 	judge.Answer
 	needs
-	body     []byte
+	status   int         // 0 outside of HTTP
 	rows     [][]string  // of a query; may be nil
 	header   http.Header // nil outside of HTTP
 	url      *url.URL    // of the request; nil outside of HTTP
 	supplies session     // the values and the cookies that it adds
 
-	mistake     string // why the scenario cannot work with such an answer; may be empty
-	advice      string // for the case that the request fails without a fault; may be empty
-	hasTimedOut bool
-	isAsListed  bool // the step has succeeded, or was refused if it is marked so
+	mistake    string // why the scenario cannot work with such an answer; may be empty
+	advice     string // for the case that the request fails without a fault; may be empty
+	isAsListed bool   // the step has succeeded, or was refused if it is marked so
 }
 
 const (
@@ -33,12 +32,19 @@ const (
 	longestDetail = 200
 )
 
+// failed returns a failure of unknown class.
 func failed(problem, detail string) *answer {
 	detail = oneLine(detail)
 	if strings.HasSuffix(problem, detail) { // many bodies only repeat the status
 		detail = ""
 	}
-	return &answer{Answer: judge.Answer{Problem: problem, Detail: human.Shorten(detail, longestDetail)}}
+	return &answer{Answer: judge.Answer{Class: unknown, Problem: problem, Detail: human.Shorten(detail, longestDetail)}}
+}
+
+// as sets the class of a response.
+func (a *answer) as(class judge.Class) *answer {
+	a.Class = class
+	return a
 }
 
 func unusable(problem, mistake string) *answer {
@@ -67,7 +73,7 @@ func answerOf(value any, err error) *answer {
 		return unusable("too large", "answers with more than 1 MiB; ask for less, or return a checksum from a Go function")
 	}
 	rows, _ := value.([][]string)
-	return &answer{body: body, rows: rows}
+	return &answer{Answer: judge.Answer{Body: body}, rows: rows}
 }
 
 // source is the part of an answer from which a step saves a value.
@@ -98,7 +104,8 @@ func (a *answer) keep(saves []judge.Save) {
 		if v, ok := a.find(s.From); ok {
 			a.Saved[s.Name], a.supplies.values[s.Name] = v.text, v
 		} else {
-			a.Problem, a.Detail = fmt.Sprintf("an answer without %q", s.From), state.Show(state.Parse(a.body))
+			a.Problem, a.Detail = fmt.Sprintf("an answer without %q", s.From), state.Show(state.Parse(a.Body))
+			a.Outcome = judge.Unknown
 			a.advice = `Save takes a path such as "items.0.id", "header:Location" or "form:csrf_token"`
 		}
 	}
@@ -110,10 +117,10 @@ func (a *answer) find(from string) (v value, ok bool) {
 		v.text, v.base = a.header.Get(path), a.url
 		ok = v.text != ""
 	case fromForm:
-		v.text, ok = state.FormValue(a.body, path)
+		v.text, ok = state.FormValue(a.Body, path)
 		v.isFormToken = true
 	default:
-		v.text, ok = state.Find(state.Parse(a.body), path)
+		v.text, ok = state.Find(state.Parse(a.Body), path)
 	}
 	return v, ok
 }

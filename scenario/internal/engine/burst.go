@@ -26,23 +26,20 @@ func burstSizes(r *runner, t *trial) []plannedRun {
 }
 
 // sendBurst sends many copies of a request at once. The service may refuse them, and may take its time.
-func sendBurst(c *checker, a attempt, _ []judge.Sequence) {
-	if !c.reach(a.before) {
-		return
-	}
-	b := &burst{sent: c.system.now(), waiting: someRepeats}
+func sendBurst(p *player, a attempt) {
+	b := &burst{sent: p.system.now(), waiting: someRepeats}
 	if a.isLarge {
 		b.waiting = manyRepeats
 	}
 	r := &judge.Load{Subject: a.load.name, Steps: a.load.steps, IsBurst: true}
 	r.How = fmt.Sprintf("when %d copies come at once", b.waiting)
-	stop := c.system.watchCalls(func(site kernel.Site) {
+	stop := p.system.watchCalls(func(site kernel.Site) {
 		if site.Op == kernel.OpStatement { // a database within the process can answer in no time, and nothing would overlap
-			c.system.delay(site.Call)
+			p.system.delay(site.Call)
 		}
 	})
 	for range b.waiting {
-		caller := *c.client
+		caller := *p.client
 		caller.timeout = longestPeriod // a hang-up could end a deadlock
 		go func() {
 			got := a.load.send(&caller)
@@ -51,15 +48,15 @@ func sendBurst(c *checker, a attempt, _ []judge.Sequence) {
 		}()
 	}
 	for b.waiting > 0 && r.Stuck == nil {
-		r.Stuck = b.awaitProgress(c, a.load.name)
+		r.Stuck = b.awaitProgress(p, a.load.name)
 	}
 	stop()
 	if r.Stuck != nil {
-		apply(c, judge.Sustains, r)
+		p.count(r)
 		return
 	}
 	r.MayStarve = b.hasTimedOut && a.load.needsTwo
-	checkRecovery(c, a, r, b.hasFailed)
+	checkRecovery(p, a, r, b.hasFailed)
 }
 
 // burst counts the copies of a request.
@@ -71,19 +68,19 @@ type burst struct {
 }
 
 // awaitProgress waits for another answer. If none comes, it returns what the waiting copies have got.
-func (b *burst) awaitProgress(c *checker, request string) (stuck *judge.Answer) {
+func (b *burst) awaitProgress(p *player, request string) (stuck *judge.Answer) {
 	before, isDeadlock := b.waiting, false
-	waited := c.system.poll(c.limitOf(c.model.leaseTime()), func() bool {
-		_, isDeadlock = c.system.poolDeadlock(b.sent)
+	waited := p.system.poll(p.limitOf(p.model.leaseTime()), func() bool {
+		_, isDeadlock = p.system.poolDeadlock(b.sent)
 		return b.waiting < before || isDeadlock
 	})
 	if b.waiting < before && !isDeadlock {
 		return nil
 	}
-	stuck = &judge.Answer{Request: request, Problem: judge.NoAnswer, Detail: fmt.Sprint("within ", waited)}
-	wait, ok := c.system.requestWaitingSince(b.sent)
+	stuck = &judge.Answer{Class: timedOut, Request: request, Problem: judge.NoAnswer, Detail: fmt.Sprint("within ", waited)}
+	wait, ok := p.system.requestWaitingSince(b.sent)
 	if isDeadlock { // a timeout may end it, but every such burst fails in the same way
-		wait, ok = c.system.poolDeadlock(b.sent)
+		wait, ok = p.system.poolDeadlock(b.sent)
 		stuck.Detail = "a deadlock: each request that has a connection needs a second connection"
 	}
 	if ok {

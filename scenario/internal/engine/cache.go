@@ -19,12 +19,9 @@ func stepsAfterReads(m *model) (trials []*trial) {
 }
 
 // sendAfterReads has a step judged for the caches that it leaves.
-func sendAfterReads(c *checker, a attempt, _ []judge.Sequence) {
-	if !c.reach(a.before) {
-		return
-	}
-	if r := recordEarlyReads(c.client, a.steps[0]); r != nil {
-		apply(c, judge.Fresh, r)
+func sendAfterReads(p *player, a attempt) {
+	if r := recordEarlyReads(p.client, a.sides[0].Index); r != nil {
+		p.record.Add(&judge.Op{Move: moveOf(judge.RoleCache), Cache: r})
 	}
 }
 
@@ -53,7 +50,7 @@ func (r *runner) learnCaches(unread []*state.State) {
 	for i := range m.steps {
 		var got *judge.EarlyReads
 		x := r.observe(variation{}, func(c *client) {
-			if c.sendAll(judge.FirstSteps(i).Steps) == nil {
+			if c.sendAll(judge.FirstSteps(i).Steps()) == nil {
 				got = recordEarlyReads(c, i)
 			}
 		})
@@ -69,7 +66,7 @@ func (r *runner) learnCaches(unread []*state.State) {
 			m.spec.Stale = slices.Concat(m.spec.Stale, namesOf(lasting))
 		case len(stale) > 0:
 			m.cacheTime = max(m.cacheTime, got.Waited()+m.settle+m.steps[i].pause)
-		case !judge.Fits(&m.spec, got.Settled, judge.Quick, judge.FirstSteps(i+1)).Holds:
+		case !judge.Fits(&m.spec, got.Settled, judge.FirstSteps(i+1)):
 			m.mask.Learn(got.Settled.State, unread[i+1])
 		}
 	}
@@ -86,7 +83,19 @@ func (l *learner) learnUnreadEnd() {
 		time.Sleep(w.last.Age - c.system.age())
 		l.unreadEnd = c.read().State
 	})
-	if l.unreadEnd != nil && !judge.FreshAfterJob(&l.spec, all, w.Readings[0], w.last, l.unreadEnd, l.states).Passes() {
+	if l.unreadEnd != nil && len(judge.StaleFields(&l.spec, l.readsDuringJobs(w), w.last)) > 0 {
 		l.steps[len(l.steps)-1].failsLate = true
+	}
+}
+
+// readsDuringJobs returns the reads of a watch after the last step.
+func (m *model) readsDuringJobs(w *watch) *judge.EarlyReads {
+	return &judge.EarlyReads{
+		Step:    len(m.steps) - 1,
+		Early:   w.Readings[:1],
+		Settled: w.last,
+		Last:    w.last,
+		Unread:  m.unreadEnd,
+		Earlier: m.states,
 	}
 }

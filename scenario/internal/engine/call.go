@@ -67,8 +67,7 @@ func (a *action) call(s session, replica int, timeout time.Duration) *answer {
 	case <-ctx.Done():
 	}
 	if got == nil || !got.OK() && errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		got = failed(judge.NoAnswer, fmt.Sprint("within ", timeout))
-		got.hasTimedOut = true
+		got = failed(judge.NoAnswer, fmt.Sprint("within ", timeout)).as(timedOut)
 		if c.hasBegun.Load() {
 			got.mistake = fmt.Sprintf("is a stream: its answer begins, and has not ended after %v; a scenario cannot compare "+
 				"server-sent events or a WebSocket, so use a request whose answer ends", timeout)

@@ -94,7 +94,7 @@ const notCompared = "not compared, because they vary without faults"
 
 // limits says what a pass does not cover.
 func (m *model) limits(impossible []string) []string {
-	times, others := m.mask.Varying()
+	times, others := m.mask.Comparing(m.spec.Dated).Varying()
 	ids := slices.DeleteFunc(slices.Clone(others), func(f state.Field) bool { return !m.mask.IsID(f) })
 	_, constant := m.idleReads()
 	lines := nonEmpty(
@@ -107,6 +107,9 @@ func (m *model) limits(impossible []string) []string {
 		listOf("no step changes these reads", constant),
 		listOf("Allow names fields that no run without faults has", m.unknownFields),
 	)
+	if len(m.rules) > 0 {
+		lines = append(lines, "not tried: a race during a fault, and a step while the service reconnects after a failed call")
+	}
 	if !hasRaceDetector {
 		lines = append(lines, "data races were not checked; run the test with -race for that")
 	}
@@ -133,6 +136,8 @@ func (m *model) warnings() []string {
 	return nonEmpty(
 		cutWatch,
 		listOf("these timers did not race with the steps, because the service polls too often to wait for them", m.unraced),
+		listOf("a step changes these fields on only one replica; if they are no statistics, the other replica is stale",
+			slices.Compact(slices.Sorted(slices.Values(namesOf(m.spec.Local))))),
 		listOf("no read can see these steps, so add a Read that shows them", m.unseenSteps()),
 		listOf("these reads show nothing that can be compared, so let them return plain data that a step changes", blind),
 		listOf("steps change these numbers and a clean restart resets them, so they count as statistics and are not compared",
@@ -154,6 +159,7 @@ func (m *model) unseenSteps() (names []string) {
 func (m *model) idleReads() (blind, constant []string) {
 	for _, read := range m.scenario.reads {
 		switch {
+		case read.replica > 0:
 		case slices.ContainsFunc(m.spec.Steps, func(s judge.Step) bool { return s.Changes(state.Field{Read: read.name}) }):
 		case m.scenario.hasFake(read.name): // a fake that gets only GET requests has nothing to show
 			constant = append(constant, read.name)

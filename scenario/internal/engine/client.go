@@ -24,7 +24,10 @@ type client struct {
 	session      session
 	otherSession *session // of the first side, after a step has raced with itself; may be nil
 	preparations []preparation
+	onRenewal    func(step int, got *answer) // is told when the client has signed in again; may be nil
+	firing       *firing                     // nil unless a job is nearly due
 	hasRead      bool
+	hasGivenUp   bool          // some request has got no response, or a server failure
 	timeout      time.Duration // for an answer; 0 for the usual timeout
 }
 
@@ -46,8 +49,11 @@ func (c *client) sendFrom(s session, step, replica int) *answer {
 	op := c.history.Invoke(c.steps[step].name, nil)
 	got := c.call(&c.steps[step].action, s, replica)
 	usual := c.model.steps[step].answer
-	if got.OK() && (usual != nil && usual.OK() && got.Status/100 != usual.Status/100 || c.model.isSignedOut(got)) {
-		got.Problem = statusText(got.Status) // such as a form that is shown again, in place of a redirect
+	if got.OK() && usual != nil && usual.OK() && got.status/100 != usual.status/100 {
+		got.Outcome, got.Problem = judge.Unknown, statusText(got.status) // such as a form that is shown again, in place of a redirect
+	}
+	if got.Outcome != judge.SignedOut && c.model.isSignedOut(got) {
+		got.Class, got.Problem = signedOut, statusText(got.status)
 	}
 	got.keep(c.steps[step].saves)
 	got.isAsListed = c.model.spec.Steps[step].EndsAsListed(&got.Answer)
@@ -73,24 +79,12 @@ func (c *client) sendAll(steps []int) *answer {
 // pauseAfter waits for the short background work of a step.
 func (c *client) pauseAfter(step int) { time.Sleep(c.model.steps[step].pause) }
 
-// keepPair remembers what the sides of a pair have saved. The second side wins in every order, so that the reads ask for
-// the same things. An answer is nil for a side that was not sent.
-func (c *client) keepPair(pair [2]int, answers [2]*answer) {
-	for _, got := range answers {
-		if got != nil {
-			c.session = c.session.with(got)
-		}
-	}
-	if pair[0] == pair[1] && answers[0] != nil && answers[0].OK() {
-		c.otherSession = new(c.session.with(answers[0]))
-	}
-}
-
 // call sends a request. If no answer comes in time, it finds out where the request waits.
 func (c *client) call(a *action, s session, replica int) *answer {
 	sent := c.system.now()
-	got := a.call(s, replica, max(c.timeout, c.model.timeout()))
-	if got.hasTimedOut {
+	got := a.call(s, max(replica, a.replica), max(c.timeout, c.model.timeout()))
+	c.hasGivenUp = c.hasGivenUp || !got.IsServed()
+	if got.Reason == judge.TimedOut {
 		if wait, ok := c.system.requestWaitingSince(sent); ok {
 			got.BlockedBy = wait.Cause
 			got.Detail += "; " + wait.Summary
@@ -159,23 +153,27 @@ func (c *client) readingOf(answers []*answer) *judge.Reading {
 		if c.otherSession != nil {
 			r.State.OtherValues = c.otherSession.followed()
 		}
-		for _, got := range answers {
+		for i, got := range answers {
 			r.Answers = append(r.Answers, &got.Answer)
-			r.State.Answers = append(r.State.Answers, c.stateOf(got))
+			r.State.Answers = append(r.State.Answers, c.stateOf(c.reads[i], got))
 		}
 	})
 	return r
 }
 
 // stateOf returns the answer of a read as a part of a state.
-func (c *client) stateOf(got *answer) state.Answer {
+func (c *client) stateOf(read *action, got *answer) state.Answer {
 	s := state.Answer{Read: got.Request, Skipped: got.lacks != "", Problem: got.Problem, Detail: got.Detail}
+	s.Replica = read.replicaName
 	switch {
 	case !got.OK():
+		s.IsOutage = !got.IsDeclined()
+	case read.fake != nil:
+		s.Value = read.fake.byRoute(got.Body, c.model.routes, c.model.spec.AtLeastOnce)
 	case got.rows != nil:
 		s.Value = state.Table(got.rows, c.system.Services.Columns)
 	default:
-		s.Value = state.Parse(got.body)
+		s.Value = state.Parse(got.Body)
 	}
 	return s
 }

@@ -2,32 +2,82 @@ package engine
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/hmdsefi/faultline/internal/runner/run"
 )
 
-// check makes a run of the search.
+// mode says how a run confirms what an earlier run of the same schedule has suspected.
+type mode struct {
+	isPatient     bool // it waits in full, even for a service that polls
+	repeatsFault  bool // see [player.confirmLeak]
+	restartsFirst bool // the restart comes before the remaining steps
+}
+
+// check makes a run of the search, and the follow-up runs that it asks for. The first run that fails is the result.
+func (r *runner) check(c run.Config) *run.Result {
+	if c.Debugger != nil { // It must see only one run.
+		r.check(withoutObservers(c))
+		return r.checkOnce(c, r.isPatient)
+	}
+	r.mode = mode{}
+	x := r.checkPatiently(c)
+	if x.System == nil || x.Failure != nil || r.player == nil {
+		return x
+	}
+	first := r.mode
+	for _, r.mode = range r.player.followUps {
+		next := r.checkPatiently(withoutObservers(c))
+		// A written check may not expect the requests with which a run repeats its fault.
+		hasFailed := next.Failure != nil && (r.brokenPromise() != "" || !r.model.hasChecks)
+		switch {
+		case next.System == nil || r.broken != nil:
+			return next
+		case hasFailed && (c.Origins != nil || c.Alternatives != nil):
+			return r.checkPatiently(c)
+		case hasFailed:
+			next.System.ProgramWork += x.Work()
+			return next
+		}
+		addFollowUp(x, next)
+	}
+	r.mode = first
+	return x
+}
+
+// addFollowUp adds the work and the new remarks of a follow-up run to a result.
+func addFollowUp(x, next *run.Result) {
+	x.System.ProgramWork += next.Work()
+	maps.Copy(x.Scenario.SharedWork, next.Scenario.SharedWork)
+	for _, remark := range next.System.Tally.Remarks {
+		if !slices.ContainsFunc(x.System.Tally.Remarks, func(known run.Remark) bool { return known.Text == remark.Text }) {
+			x.System.Tally.Remarks = append(x.System.Tally.Remarks, remark)
+		}
+	}
+}
+
+func withoutObservers(c run.Config) run.Config {
+	c.Debugger, c.Origins, c.Alternatives, c.Silent = nil, nil, nil, true
+	return c
+}
+
+// checkPatiently makes a run whose waits are long enough.
 //
 // Waiting an hour for a lease is expensive if the service polls a database. So a run cuts such a wait short, and a second run
 // confirms its failure with the full wait. One confirmation stands for all runs with the same failure, such as the many
 // replays that shrink it.
-func (r *runner) check(c run.Config) *run.Result {
-	unobserved := c
-	unobserved.Debugger, unobserved.Origins, unobserved.Alternatives, unobserved.Silent = nil, nil, nil, true
-	if c.Debugger != nil { // it must see only one run
-		r.check(unobserved)
-		return r.checkOnce(c, r.isPatient)
-	}
+func (r *runner) checkPatiently(c run.Config) *run.Result {
 	x := r.checkOnce(c, false)
 	suspected := r.brokenPromise()
-	if suspected == "" || !r.checker.system.hasCutWait {
+	if suspected == "" || !r.player.system.hasCutWait {
 		return x
 	}
 	if work, isConfirmed := r.confirmed[suspected]; isConfirmed {
 		x.Scenario.SharedWork[suspected] = work
 		return x
 	}
-	patient := r.checkOnce(unobserved, true)
+	patient := r.checkOnce(withoutObservers(c), true)
 	switch {
 	case r.brokenPromise() == suspected:
 		r.confirmed[suspected], r.isPatient = patient.Work(), false
@@ -43,10 +93,10 @@ func (r *runner) check(c run.Config) *run.Result {
 
 // brokenPromise identifies the failure of the last run. It returns "" if no judge has failed that run.
 func (r *runner) brokenPromise() string {
-	if r.broken != nil || r.checker == nil || r.checker.failure == nil {
+	if r.broken != nil || r.player == nil || r.player.failure == nil {
 		return ""
 	}
-	f := r.checker.failure
+	f := r.player.failure
 	return fmt.Sprint(f.Check(), f.Fields, f.IsLost, f.Outage)
 }
 
@@ -57,15 +107,15 @@ func (r *runner) checkOnce(c run.Config, isPatient bool) *run.Result {
 	for r.broken == nil {
 		x := r.run(c)
 		switch {
-		case x.System == nil || r.checker == nil:
+		case x.System == nil || r.player == nil:
 			return x
-		case r.checker.missing == nil:
-			x.Scenario = r.checker.result(c.Sites)
+		case r.player.missing == nil:
+			x.Scenario = r.player.result(c.Sites)
 			return x
-		case r.checker.upgrade != nil:
-			r.makeThorough(r.checker.upgrade)
+		case r.player.upgrade != nil:
+			r.makeThorough(r.player.upgrade)
 		default:
-			r.referenceOf(*r.checker.missing)
+			r.referenceOf(*r.player.missing)
 		}
 	}
 	return new(*r.broken)

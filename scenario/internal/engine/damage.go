@@ -11,16 +11,17 @@ import (
 
 // certainDamage has the promises that always do the same harm when they break.
 var certainDamage = map[judge.Promise]finding.Damage{
-	judge.Answers:        finding.Hung,
-	judge.EveryJobEnds:   finding.Hung,
-	judge.GivesBack:      finding.Leaked,
-	judge.GetNoError:     finding.ServerError,
-	judge.UpgradeStarts:  finding.FailedStart,
-	judge.ClearsCaches:   finding.StaleCache,
-	judge.IsIsolated:     finding.DirtyRead,
-	judge.AreIndependent: finding.WrongResponse,
-	judge.IsRefused:      finding.WrongResponse,
-	judge.SucceedsOnce:   finding.Duplicate,
+	judge.Answers:            finding.Hung,
+	judge.EveryJobEnds:       finding.Hung,
+	judge.GivesBack:          finding.Leaked,
+	judge.GetNoError:         finding.ServerError,
+	judge.UpgradeStarts:      finding.FailedStart,
+	judge.ClearsCaches:       finding.StaleCache,
+	judge.IsIsolated:         finding.DirtyRead,
+	judge.AreIndependent:     finding.WrongResponse,
+	judge.GetSerialResponses: finding.WrongResponse,
+	judge.IsRefused:          finding.WrongResponse,
+	judge.SucceedsOnce:       finding.Duplicate,
 }
 
 // usualDamage has the harm of other promises, for failures that show nothing more specific.

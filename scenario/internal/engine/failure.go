@@ -80,19 +80,19 @@ func (s *Scenario) reworded(f *judge.Failure, nameOf func(*Step) string) *kernel
 }
 
 // result returns what the search needs to know of a run. at may be nil.
-func (c *checker) result(at *run.AtSites) run.Scenario {
-	result := run.Scenario{SharedWork: sharedWork{}, HasHungUp: c.system.hasHungUp}
-	if c.failure != nil {
-		result.IsPartlyLost, result.OtherJobs = c.failure.IsPartlyLost, c.failure.OtherJobs
+func (p *player) result(at *run.AtSites) run.Scenario {
+	result := run.Scenario{SharedWork: sharedWork{}, HasHungUp: p.system.hasHungUp}
+	if p.failure != nil {
+		result.IsPartlyLost, result.OtherJobs = p.failure.IsPartlyLost, p.failure.OtherJobs
 	}
-	for _, key := range append(c.used, modelWork) {
-		result.SharedWork[key] = c.model.referenceWork[key]
+	for _, key := range append(p.used, modelWork) {
+		result.SharedWork[key] = p.model.referenceWork[key]
 	}
 	// The loss of an earlier step says nothing of the code that was struck.
-	if c.failure != nil && at != nil && (at.Step == c.failure.Subject || c.failure.IsRace) {
+	if p.failure != nil && at != nil && (at.Step == p.failure.Subject || p.failure.IsRace) {
 		result.Suspect = at.Suspect
-		if at.Suspect != "" && len(c.system.Machines.Injector.Faults()) > 0 { // a held call can lie in two windows
-			result.Suspect += c.failure.Job
+		if at.Suspect != "" && len(p.system.Machines.Injector.Faults()) > 0 { // a held call can lie in two windows
+			result.Suspect += p.failure.Job
 		}
 	}
 	return result

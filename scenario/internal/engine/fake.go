@@ -2,6 +2,7 @@ package engine
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/tls"
 	"encoding/json"
 	"errors"
@@ -18,6 +19,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/authority"
 	"github.com/hmdsefi/faultline/internal/runner/world"
 	"github.com/hmdsefi/faultline/internal/runner/world/image"
+	"github.com/hmdsefi/faultline/scenario/internal/state"
 )
 
 // Fake implements scenario.Scenario.Fake.
@@ -31,9 +33,18 @@ func (s *Scenario) Fake(host string, handler http.Handler) {
 	case s.hasFake(host):
 		s.mistake(place, "%s already has a fake; serve all its routes with one http.ServeMux", host)
 	}
-	f := &fake{host: host, handler: handler}
+	f := &fake{host: host, handler: handler, of: s}
 	s.fakes = append(s.fakes, f)
-	s.addRead(s.goAction(host, place, f.read))
+	s.addRead(action{name: host, place: place, fake: f, do: func(*Call) *answer { return answerOf(f.read()) }})
+}
+
+// IdempotencyKey implements scenario.Scenario.IdempotencyKey.
+func (s *Scenario) IdempotencyKey(name string) {
+	if name == "" || strings.ContainsAny(name, ": ") {
+		s.mistake(callerPlace(), "%q cannot name an idempotency key; write only the name of the header or the field, "+
+			`such as "Request-Id"`, name)
+	}
+	s.keyNames = append(s.keyNames, name)
 }
 
 func (s *Scenario) hasFake(host string) bool {
@@ -42,6 +53,7 @@ func (s *Scenario) hasFake(host string) bool {
 
 // fake is a provider in one run.
 type fake struct {
+	of       *Scenario
 	host     string
 	handler  http.Handler
 	received []receivedRequest // only the simulator touches it, because two nodes use it
@@ -51,7 +63,7 @@ type fake struct {
 type receivedRequest struct {
 	Request string `json:"request"`
 	Body    any    `json:"body"`
-	key     string // the Idempotency-Key; may be empty
+	key     string // the idempotency key; may be empty
 }
 
 // addFakes adds a node for each fake, and lets the nodes of the setup trust them.
@@ -97,7 +109,8 @@ func (f *fake) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if r.Method != http.MethodGet && r.Method != http.MethodHead && r.Method != http.MethodOptions {
-		got := receivedRequest{r.Method + " " + r.RequestURI, decodeBody(r.Header, body), r.Header.Get("Idempotency-Key")}
+		plain := state.Decompressed(body)
+		got := receivedRequest{r.Method + " " + r.RequestURI, decodeBody(r.Header, plain), f.keyOf(r, plain)}
 		isOriginal := func(earlier receivedRequest) bool { return earlier.key == got.key && earlier.Request == got.Request }
 		inSimulator(func() {
 			if got.key == "" || !slices.ContainsFunc(f.received, isOriginal) {
@@ -120,7 +133,59 @@ func decodeBody(header http.Header, body []byte) any {
 	return string(body)
 }
 
-func (f *fake) read(*Call) (list any, err error) {
+func (f *fake) read() (list any, err error) {
 	inSimulator(func() { list, err = json.Marshal(f.received) })
 	return list, err
+}
+
+// keyOf returns the idempotency key of a request, or "".
+func (f *fake) keyOf(r *http.Request, body []byte) string {
+	key := r.Header.Get("Idempotency-Key")
+	form, _ := decodeBody(r.Header, body).(url.Values)
+	for _, name := range f.of.keyNames {
+		inJSON, _ := state.Find(state.Parse(body), name)
+		key = cmp.Or(key, r.Header.Get(name), inJSON, form.Get(name), r.URL.Query().Get(name))
+	}
+	return key
+}
+
+// routeOf returns the host and the path of a request such as "POST /charges?mode=test".
+func (f *fake) routeOf(request string) string {
+	_, target, _ := strings.Cut(request, " ")
+	path, _, _ := strings.Cut(target, "?")
+	return f.host + path
+}
+
+// byRoute splits the result of [fake.read] into a list for each route. A named route also has the
+// paths below it. A known route also has the paths that differ from it only in their numbers.
+func (f *fake) byRoute(list []byte, known, named []string) state.Routes {
+	routes := state.Routes{}
+	items, _ := state.Parse(list).([]any)
+	for _, item := range items {
+		request, _ := state.Find(item, "request")
+		own, route := f.routeOf(request), f.host
+		isAbove := func(name string) bool {
+			return name != f.host && strings.HasPrefix(own+"/", strings.TrimSuffix(name, "/")+"/")
+		}
+		isAlike := func(other string) bool { return strings.HasPrefix(other, f.host+"/") && state.SameOutline(own, other) }
+		if i := slices.IndexFunc(named, isAbove); i >= 0 {
+			route = named[i]
+		} else if i := slices.IndexFunc(known, isAlike); i >= 0 {
+			route = known[i]
+		}
+		routes.Add(strings.TrimPrefix(route, f.host), item)
+	}
+	return routes
+}
+
+// usedRoutes returns the routes of all requests that the fakes have received.
+func (s *Scenario) usedRoutes() (routes []string) {
+	inSimulator(func() {
+		for _, f := range s.fakes {
+			for _, got := range f.received {
+				routes = append(routes, f.routeOf(got.Request))
+			}
+		}
+	})
+	return routes
 }

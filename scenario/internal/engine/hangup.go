@@ -20,33 +20,30 @@ func abandonedRequests(m *model) []*trial {
 }
 
 // sendAndHangUp hangs up on a request again and again: at each call that the servers make for it, and halfway to its answer.
-func sendAndHangUp(c *checker, a attempt, _ []judge.Sequence) {
-	if !c.reach(a.before) {
-		return
-	}
-	c.system.watchSockets()
+func sendAndHangUp(p *player, a attempt) {
+	p.system.watchSockets()
 	times := fewRepeats
 	if a.isLarge {
 		times = someRepeats
 	}
 	const how = "when its caller hangs up"
-	h := &hangUps{system: c.system}
-	c.system.watchCalls(h.atCall)
-	send := func() *answer { return h.during(func() *answer { return a.load.send(c.client) }) }
+	h := &hangUps{system: p.system}
+	p.system.watchCalls(h.atCall)
+	send := func() *answer { return h.during(func() *answer { return a.load.send(p.client) }) }
 	halfway := func() *answer {
 		defer time.AfterFunc(a.load.took/2, func() { inSimulator(h.now) }).Stop()
 		return send()
 	}
-	if a.load.took >= moment/10 && !repeatOften(c, a, times, how, halfway) { // it may wait for something else than a call
+	if a.load.took >= moment/10 && !repeatOften(p, a, times, how, halfway) { // it may wait for something else than a call
 		return
 	}
 	for {
 		h.seeks = true
 		if got := send(); h.seeks { // it has reached no new site, so nobody has hung up
-			checkRecovery(c, a, &judge.Load{Subject: a.load.name, Steps: a.load.steps, How: how}, isTurnedAway(got))
+			checkRecovery(p, a, &judge.Load{Subject: a.load.name, Steps: a.load.steps, How: how}, isTurnedAway(got))
 			return
 		}
-		if !repeatOften(c, a, times, how, send) {
+		if !repeatOften(p, a, times, how, send) {
 			return
 		}
 	}

@@ -40,10 +40,7 @@ func (api *API) Header(name, value string) *API {
 // Step implements scenario.API.Step.
 func (api *API) Step(request, body string, headers ...string) *Step {
 	r := api.newRequest(callerPlace(), request, "", headers)
-	if looksLikeJSON(body) && r.header["Content-Type"] == nil {
-		r.header.Set("Content-Type", "application/json")
-	}
-	r.body = func(f filler) string { return f.fill(body, escaperFor(r.header.Get("Content-Type"))) }
+	r.setBody(body)
 	return api.of.addStep(r.action(), body)
 }
 
@@ -70,6 +67,14 @@ func (api *API) Upload(request string, file File, form url.Values, headers ...st
 // Read implements scenario.API.Read.
 func (api *API) Read(request string, headers ...string) {
 	r := api.newRequest(callerPlace(), request, "", headers)
+	r.isRead = true
+	api.of.addRead(r.action())
+}
+
+// Query implements scenario.API.Query.
+func (api *API) Query(request, body string, headers ...string) {
+	r := api.newRequest(callerPlace(), request, "", headers)
+	r.setBody(body)
 	r.isRead = true
 	api.of.addRead(r.action())
 }

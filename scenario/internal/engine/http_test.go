@@ -40,8 +40,8 @@ func TestValuesAreEscapedForTheirPlace(t *testing.T) {
 		api.Step("PUT /a?q=green tea HTTP/1.1 ", ""):               `/v1/a?q=green%20tea||`,
 		api.Step("PUT /", "", "X: 1", "X: 2"):                      `/v1/|1,2|`,
 	} {
-		if got := step.call(known, 0, time.Hour); string(got.body) != want {
-			t.Errorf("%s sends %s %v, want %s", step.name, got.body, got, want)
+		if got := step.call(known, 0, time.Hour); string(got.Body) != want {
+			t.Errorf("%s sends %s %v, want %s", step.name, got.Body, got, want)
 		}
 	}
 }
@@ -54,7 +54,7 @@ func TestCookiesReturnAsTheyWereSet(t *testing.T) {
 	defer server.Close()
 	step := new(Scenario).HTTP(server.URL).Step("POST /", "", "Cookie: own=1")
 	saved := session{}.with(step.call(session{}, 0, time.Hour))
-	if got, want := string(step.call(saved, 0, time.Hour).body), `own=1; empty=; quoted="q"`; got != want {
+	if got, want := string(step.call(saved, 0, time.Hour).Body), `own=1; empty=; quoted="q"`; got != want {
 		t.Errorf("the cookies are %s, want %s", got, want)
 	}
 }
@@ -133,8 +133,8 @@ func TestUploadWithTokenOfForm(t *testing.T) {
 	file := File{Field: "file", Name: `my "notes".txt`, Content: "{{text}}"}
 	step := new(Scenario).HTTP(server.URL).Upload("POST /", file, url.Values{"csrf": {"{{token}}"}})
 	got := step.call(session{}.with(page), 0, time.Hour)
-	if want := `a&b|my "notes".txt|{{text}}`; string(got.body) != want {
-		t.Errorf("the server got %s %v, want %s", got.body, got, want)
+	if want := `a&b|my "notes".txt|{{text}}`; string(got.Body) != want {
+		t.Errorf("the server got %s %v, want %s", got.Body, got, want)
 	}
 }
 

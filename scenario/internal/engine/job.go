@@ -21,6 +21,9 @@ const (
 // agingTime is how long the jobs run after the last step. A cleaner often keeps things for up to a day.
 const agingTime = 25 * time.Hour
 
+// longAgingTime reaches a monthly entry of a scheduler, whose timer shows only its next entry.
+const longAgingTime = 32 * 24 * time.Hour
+
 // longestPeriod tells a job from a timer that stands for "never".
 const longestPeriod = 367 * 24 * time.Hour
 
@@ -39,7 +42,8 @@ type job struct {
 	sharesLine bool          // with the timer of another job
 	setAt      time.Duration // the age of a run at which an earlier timer has led to this timer; may be 0
 	httpPeers  []string      // the nodes that get HTTP requests while it runs
-	isLikely   bool          // it makes calls, and waiting for it is cheap
+	isCheap    bool          // waiting for it takes little CPU time
+	isLikely   bool          // it is cheap, and makes calls
 }
 
 func nameOfJob(t simgo.PendingTimer) string {
@@ -119,6 +123,6 @@ func (s *system) idleUntil(at, workLimit time.Duration) bool {
 
 // sendAndRest sends all steps, and waits for their short background work.
 func sendAndRest(c *client) {
-	c.sendAll(judge.FirstSteps(len(c.steps)).Steps)
+	c.sendAll(judge.FirstSteps(len(c.steps)).Steps())
 	time.Sleep(c.model.settle + moment/3) // no poller is at work at so odd a time
 }

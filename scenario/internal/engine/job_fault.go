@@ -7,6 +7,7 @@ import (
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/scenario/internal/judge"
+	"github.com/hmdsefi/faultline/simgo"
 )
 
 // faultsOfJobs are the ways in which an HTTP call fails.
@@ -23,8 +24,9 @@ func struckJobs(m *model) (trials []*trial) {
 		trials = append(trials, &trial{
 			name:      judge.AnyJob,
 			key:       kernel.KeyOf("a fault in " + j.name),
-			before:    judge.FirstSteps(len(m.steps)).Steps,
-			firing:    judge.Firing{Job: n, Step: len(m.steps)},
+			before:    judge.FirstSteps(len(m.steps)).Steps(),
+			sides:     []judge.Actor{aJob(n)},
+			wait:      waitFor(n, 0, leastLead),
 			isCovered: runsEarly || len(m.rules.Only(faultsOfJobs...)) == 0,
 		})
 	}
@@ -33,47 +35,53 @@ func struckJobs(m *model) (trials []*trial) {
 
 // faultsInJob returns a run for each fault at each HTTP call of a job.
 func faultsInJob(r *runner, t *trial) []plannedRun {
-	placeFiring(r, t)
-	peers := r.model.jobs[t.firing.Job].httpPeers
+	peers := r.model.jobs[t.wait.Index].httpPeers
 	fits := func(at fault.Trial) bool {
 		return slices.Contains(faultsOfJobs, at.Fault.Kind) && slices.Contains(peers, at.Place.Peer)
 	}
-	return r.faultsOf(t, fits, func(c *client, beginSurvey func()) {
-		approachFiring(c, t.firing)
-		beginSurvey()
-		letJobRun(c, t.firing, c.system.now())
-	})
+	return r.faultsOf(t, fits)
 }
 
-// sendBeforeStruckJob lets the job run that a fault waits for, and has the state after the job's next run judged.
-func sendBeforeStruckJob(c *checker, a attempt, ends []judge.Sequence) {
-	if !c.reach(a.before) {
-		return
-	}
-	approachFiring(c.client, a.firing)
-	j, began := c.model.jobs[a.firing.Job], c.system.now()
-	letJobRun(c.client, a.firing, began)
-	r := &judge.StruckJob{End: ends[0], Wait: awaitEndOfJob(c, j)}
-	if r.Wait == nil {
-		r.HasOverrun = c.system.now()-began >= j.timer.Length
-		letJobRunAgain(c.client, a.firing)
-		time.Sleep(c.model.settle)
-		r.Reading = c.read()
-	}
-	apply(c, judge.JobRecovers, r)
-}
-
-// awaitEndOfJob gives a job its own period for timeouts and retries, and at least an hour. It returns nil if the job comes
-// back to its timer.
-func awaitEndOfJob(c *checker, j job) *judge.JobWait {
+// awaitEndOfJob gives a job its own period for timeouts and retries, and at least an hour.
+func (p *player) awaitEndOfJob(j job) *judge.JobRun {
 	var isBack bool
-	waited := c.system.poll(c.limitOf(max(j.timer.Length, longestWait)), func() bool {
-		_, isBack = j.timeLeft(c.system.timers())
+	waited := p.system.poll(p.limitOf(max(j.timer.Length, longestWait)), func() bool {
+		_, isBack = j.timeLeft(p.system.timers())
 		return isBack
 	})
 	if isBack {
-		return nil
+		return &judge.JobRun{Name: j.name}
 	}
-	wait, _ := c.system.jobWaiting(j.timer, waited/2)
-	return &judge.JobWait{Job: j.name, Summary: wait.Summary, Cause: wait.Cause, IsStuck: wait.Summary != ""}
+	wait, _ := p.system.jobWaiting(j.timer, waited/2)
+	return &judge.JobRun{Name: j.name, IsUnfinished: true, IsStuck: wait.Summary != "", Summary: wait.Summary, Cause: wait.Cause}
+}
+
+// timeForJobs returns how long it takes until each job has run once more. It leaves out the jobs
+// that run all the time, and the jobs that are too expensive or too late to wait for.
+func (m *model) timeForJobs(timers []simgo.PendingTimer, most time.Duration) (longest time.Duration) {
+	for _, j := range m.jobs {
+		if left, isPending := j.timeLeft(timers); isPending && j.isCheap && j.timer.Length > m.settle && left < most {
+			longest = max(longest, left+m.settle)
+		}
+	}
+	return longest
+}
+
+// awaitStruckJobs records the jobs that hang or stop after a failed call.
+func (p *player) awaitStruckJobs() {
+	if !p.system.hasBrokenCall() || p.system.hasGoneDown() {
+		return
+	}
+	for n, j := range p.model.jobs {
+		isOwn := func(t simgo.PendingTimer) bool { return t.Line == j.timer.Line }
+		i := slices.IndexFunc(p.system.firstTimers, isOwn)
+		if i < 0 || p.struck == aJob(n) {
+			continue
+		}
+		j.timer = p.system.firstTimers[i] // It knows the goroutine of this run.
+		if ended := p.awaitEndOfJob(j); ended.IsUnfinished {
+			p.record.Add(&judge.Op{Move: judge.Move{Actor: aJob(n)}, Job: ended, IsStruck: true, IsProbe: true})
+			p.check()
+		}
+	}
 }

@@ -12,14 +12,14 @@ import (
 // idleService returns the trial that lets the jobs run after the last step.
 func idleService(m *model) []*trial {
 	const name = "the jobs after the last step"
-	return []*trial{{name: name, key: kernel.KeyOf(name), before: judge.FirstSteps(len(m.steps)).Steps, isCovered: !m.hasTimers}}
+	return []*trial{{name: name, key: kernel.KeyOf(name), before: judge.FirstSteps(len(m.steps)).Steps(), isCovered: !m.hasTimers}}
 }
 
-// sendAndIdle waits until each timer has fired on data that is a day old. A panic fails the run by itself.
-func sendAndIdle(c *checker, _ attempt, _ []judge.Sequence) {
-	s := c.system
-	atStart := s.timers() // a job can hang as soon as a step has given it something to do
-	sendAndRest(c.client)
+// idle waits until each timer has fired on data that is a day old, or a month old if that is cheap.
+// A panic fails the run by itself.
+func idle(p *player, _ attempt) {
+	s := p.system
+	time.Sleep(p.model.settle + moment/3) // No poller is at work at so odd a time.
 	began, length, pending := s.now(), agingTime, s.timers()
 	for _, t := range pending {
 		if t.Left < agingTime {
@@ -27,22 +27,33 @@ func sendAndIdle(c *checker, _ attempt, _ []judge.Sequence) {
 		}
 		length = max(length, t.Left+2*longestWait)
 	}
-	r := &judge.Idling{HeldBefore: s.held()}
-	r.IsCut = !s.idleUntil(began+length+moment/3, s.idleWork()+c.model.affordable(workForIdling))
-	r.Lasted = s.now() - began
-	r.HeldAfter = s.borrowedBefore(s.now() - min(longestWait, r.Lasted/2))
+	before := s.borrowedBefore(began)
+	work := s.idleWork()
+	isComplete := s.idleUntil(began+length+moment/3, work+p.model.affordable(workForIdling))
+	if isComplete && (s.idleWork()-work)*(longAgingTime/length) < workForRace {
+		s.idleUntil(began+longAgingTime+moment/3, work+p.model.affordable(workForIdling))
+	}
+	lasted := s.now() - began
+	long := min(longestWait, lasted/2)
+	for _, t := range slices.Concat(pending, s.firstTimers) { // A job can hang as soon as a step has given it work.
+		if wait, isStuck := s.jobWaiting(t, long); wait.Summary != "" {
+			job := &judge.JobRun{Name: nameOfJob(t), IsUnfinished: true, IsStuck: isStuck, Summary: wait.Summary, Cause: wait.Cause}
+			p.record.Add(&judge.Op{Move: moveOf(judge.RoleJob), Job: job, IsProbe: true})
+		}
+	}
+	after := s.borrowedBefore(s.now() - long)
+	if !p.count(&judge.Load{Subject: judge.AnyJob, Samples: []judge.Held{before, after}, Left: after}) {
+		return
+	}
+	p.look(p.read, nil).IsProbe = true
 	for _, t := range pending {
-		if t.Left > r.Lasted {
-			r.LeftOut = append(r.LeftOut, describeTimer(t))
+		if t.Left > lasted {
+			p.remark(judge.Warning, "%s never ran, because the service polls too often to wait for it", describeTimer(t))
 		}
 	}
-	for _, t := range slices.Concat(pending, atStart) {
-		if wait, isStuck := s.jobWaiting(t, min(longestWait, r.Lasted/2)); wait.Summary != "" {
-			r.Waits = append(r.Waits, judge.JobWait{Job: nameOfJob(t), Summary: wait.Summary, Cause: wait.Cause, IsStuck: isStuck})
-		}
+	if lasted < longAgingTime {
+		p.remark(judge.Note, "the jobs ran for only %v after the last step, because a month of its timers costs too much", lasted.Round(time.Minute))
 	}
-	r.Reading = c.read()
-	apply(c, judge.JobsEnd, r)
 }
 
 // jobWaiting says where the job of a timer has been waiting for some time.

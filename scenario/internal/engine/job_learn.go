@@ -10,7 +10,7 @@ import (
 )
 
 // learnJobs lets each timer fire that is pending after the last step, and sees what it does. If a job fails in that run,
-// the run of [sendAndIdle] fails too.
+// the run of [idle] fails too.
 func (l *learner) learnJobs() error {
 	x := l.observe(variation{surveys: true}, func(c *client) {
 		l.hasTimers = slices.ContainsFunc(c.system.timers(), func(t simgo.PendingTimer) bool { return !t.Library })
@@ -51,7 +51,8 @@ func (l *learner) fireTimers(s *system) (jobs []job) {
 		for ; len(q.due) > 0 && q.due[0].at == next.at; q.due = q.due[1:] {
 			// The races with the user's timer include the timers of libraries that fire at the same time.
 			if j := q.due[0].job; !j.timer.Library || j.timer == next.timer && s.visitedLines() > linesBefore {
-				j.isLikely = calls > callsBefore && s.idleWork() < work+workForLikelyRace
+				j.isCheap = s.idleWork() < work+workForLikelyRace
+				j.isLikely = j.isCheap && calls > callsBefore
 				jobs = append(jobs, j)
 			}
 		}

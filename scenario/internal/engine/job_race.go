@@ -16,7 +16,7 @@ func jobsBesideSteps(m *model) (trials []*trial) {
 			add := func(what string, after time.Duration) {
 				t := trialOfStep(m, i, what+j.name)
 				t.name, t.isUnlikely = step.name+" and "+j.name+" at once", !j.isLikely
-				t.firing = judge.Firing{Job: n, Step: i, After: after}
+				t.sides, t.wait = append(t.sides, aJob(n)), waitFor(n, after, m.steps[i].answer.Took+leastLead)
 				trials = append(trials, t)
 			}
 			if step.prepares {
@@ -40,25 +40,25 @@ func placeFiring(r *runner, t *trial) {
 	x := r.observe(variation{}, func(c *client) {
 		c.sendAll(t.before)
 		began := c.system.now()
-		if t.firing.After > 0 {
-			t.firing.After = findChangingRun(c, t.firing)
+		if t.wait.After > 0 {
+			t.wait.After = findChangingRun(c, t.wait)
 		} else {
-			approachFiring(c, t.firing)
+			c.approach(t.wait)
 		}
-		t.extraTime = c.system.now() - began + c.model.jobTime(t.firing)
+		t.extraTime = c.system.now() - began + c.model.jobTime(t.wait.Index)
 	})
 	t.work[t.id()] += x.Work()
 }
 
 // findChangingRun reads after each run of a job, until time has changed the state. It returns the wait before that run.
-func findChangingRun(c *client, f judge.Firing) (after time.Duration) {
+func findChangingRun(c *client, wait judge.Move) (after time.Duration) {
 	m, began := c.model, c.system.now()
-	time.Sleep(f.After)
+	time.Sleep(wait.After)
 	first, workLimit := c.read(), c.system.idleWork()+m.affordable(workForIdling)
-	for hasChanged := false; !hasChanged && after <= 2*f.After && c.system.idleWork() < workLimit; {
-		left, _ := c.awaitTimer(m.jobs[f.Job])
+	for hasChanged := false; !hasChanged && after <= 2*wait.After && c.system.idleWork() < workLimit; {
+		left, _ := c.awaitTimer(m.jobs[wait.Index])
 		after = c.system.now() - began + left/2
-		time.Sleep(left + m.jobTime(f))
+		time.Sleep(left + m.jobTime(wait.Index))
 		got := c.read()
 		inSimulator(func() {
 			for _, field := range changesBetween(m.mask, first.State, got.State) {
@@ -69,29 +69,35 @@ func findChangingRun(c *client, f judge.Firing) (after time.Duration) {
 	return after
 }
 
-// leadTime returns how long before a job a step must be sent, so that it comes first.
-func (m *model) leadTime(f judge.Firing) time.Duration {
-	if f.Step == len(m.steps) {
-		return moment / 2
-	}
-	return m.steps[f.Step].answer.Took + moment/2
+// leastLead is how long before a job a step must have its response, so that the step comes first.
+const leastLead = moment / 2
+
+func waitFor(job int, after, lead time.Duration) judge.Move {
+	return judge.Move{Actor: judge.Actor{Role: judge.RoleWait, Index: job}, After: after, Lead: lead}
+}
+
+// firing is the next run of a job, which the client has approached.
+type firing struct {
+	approached, due time.Duration
+	timers          []simgo.PendingTimer // were pending at the end of the approach
 }
 
 // jobTime returns how long a job gets before the client looks whether it is done.
-func (m *model) jobTime(f judge.Firing) time.Duration {
-	return min(m.jobs[f.Job].timer.Length/2, m.settle)
+func (m *model) jobTime(job int) time.Duration {
+	return min(m.jobs[job].timer.Length/2, m.settle)
 }
 
-// approachFiring waits until the lead time before a firing.
-func approachFiring(c *client, f judge.Firing) {
-	j, lead := c.model.jobs[f.Job], c.model.leadTime(f)
-	sleepSignedIn(c, max(f.After, j.setAt-c.system.age()))
+// approach waits until the lead time before a job is due.
+func (c *client) approach(wait judge.Move) {
+	j, lead := c.model.jobs[wait.Index], wait.Lead
+	sleepSignedIn(c, max(wait.After, j.setAt-c.system.age()))
 	left, _ := c.awaitTimer(j)
 	if left < lead {
 		time.Sleep(left + time.Millisecond)
 		left, _ = c.awaitTimer(j)
 	}
 	sleepSignedIn(c, left-lead)
+	c.firing = &firing{approached: c.system.now(), due: c.system.now() + lead, timers: c.system.timers()}
 }
 
 // sleepSignedIn sleeps. Shortly before the end of a long sleep it reads, which renews a session that has expired.
@@ -104,103 +110,12 @@ func sleepSignedIn(c *client, length time.Duration) {
 	c.system.sleepUntil(end)
 }
 
-// letJobRun follows [approachFiring], and waits until the job is done. began is when the approach has ended.
-func letJobRun(c *client, f judge.Firing, began time.Duration) {
-	c.system.sleepUntil(began + c.model.leadTime(f) + c.model.jobTime(f))
-	c.awaitTimer(c.model.jobs[f.Job])
-}
-
-// letJobRunAgain waits until the job's next run is done.
-func letJobRunAgain(c *client, f judge.Firing) {
-	f.After = 0
-	approachFiring(c, f)
-	letJobRun(c, f, c.system.now())
-}
-
-// sendAroundFiring is [sendSequence] for a sequence with a job. The job sets its pace.
-func sendAroundFiring(c *client, s *judge.Sample, of judge.Sequence) {
-	f := *of.Firing
-	send := func(steps []int) {
-		for _, step := range steps {
-			s.Answers = append(s.Answers, &c.send(step).Answer)
-			c.pauseAfter(step)
-		}
-	}
-	send(of.Steps[:f.Step])
-	approachFiring(c, f)
-	began := c.system.now()
-	if f.IsFirst {
-		letJobRun(c, f, began)
-	}
-	send(of.Steps[f.Step:])
-	letJobRun(c, f, began)
-	if f.FiresAgain {
-		letJobRunAgain(c, f)
-	}
-	s.SentBy = c.system.age()
-}
-
-// jobOvertakings returns a run for each place at which a job and a step can overtake each other.
-func jobOvertakings(r *runner, t *trial) (runs []plannedRun) {
-	placeFiring(r, t)
-	m := r.model
-	step := &m.steps[t.firing.Step]
-	for leader, other := range []rival{{takes: m.leadTime(t.firing)}, {step.data, step.answer.Took}} {
-		a := attempt{trial: t, leader: leader}
-		runs = append(runs, r.holdsOf(a, other, func(c *client, between func()) { overlapJob(c, a, between) })...)
-	}
-	return likelyFirst(append(runs, attempt{trial: t}.plan(false)))
-}
-
-// overlapJob follows [approachFiring], and sends the step. It calls between when the leader is done.
-func overlapJob(c *client, a attempt, between func()) (got *answer) {
-	if a.leader == stepSide { // a hold makes the step last until the job has run
-		got = c.send(a.firing.Step)
-		between()
-		return got
-	}
-	overlap(c.system, a, c.model.jobTime(a.firing), func(side int) {
-		if side == stepSide {
-			got = c.send(a.firing.Step)
-		} else {
-			time.Sleep(c.model.leadTime(a.firing))
-		}
-	}, between)
-	return got
-}
-
-// otherJobsDue returns the names of the other jobs whose timers have ended during a race. The timers are those at the
-// beginning of the race.
-func (m *model) otherJobsDue(f judge.Firing, timers []simgo.PendingTimer, raceTook time.Duration) (names []string) {
-	for i, j := range m.jobs {
-		if left, isPending := j.timeLeft(timers); i != f.Job && isPending && left <= max(raceTook, m.leadTime(f)) {
+// otherJobsDue returns the names of the other jobs whose timers have ended since the approach.
+func (c *client) otherJobsDue(job int) (names []string) {
+	for i, j := range c.model.jobs {
+		if left, isPending := j.timeLeft(c.firing.timers); i != job && isPending && c.firing.approached+left <= c.system.now() {
 			names = append(names, j.name)
 		}
 	}
 	return names
-}
-
-// sendBesideJob has a step judged that overlaps a job.
-func sendBesideJob(c *checker, a attempt, orders []judge.Sequence) {
-	if !c.reach(a.before) {
-		return
-	}
-	approachFiring(c.client, a.firing)
-	began, timers := c.system.now(), c.system.timers()
-	r := &judge.JobRace{Name: a.name, Orders: orders, Answer: &overlapJob(c.client, a, func() {}).Answer}
-	r.OtherJobs = c.model.otherJobsDue(a.firing, timers, c.system.now()-began)
-	c.pauseAfter(a.firing.Step)
-	letJobRun(c.client, a.firing, began)
-	time.Sleep(c.model.settle) // as in the references, because a job may run often
-	got, isRight := c.awaitBriefly(c.read, r.Ends()...)
-	if r.Reading = got; !isRight {
-		again := a.firing
-		again.FiresAgain = true
-		r.Later = &judge.JobRace{Orders: again.Orders(), Answer: r.Answer}
-		letJobRunAgain(c.client, a.firing)
-		later, _ := c.await(c.read, r.Later.Ends()...)
-		r.Later.Reading = later.Reading
-	}
-	r.Job = c.model.jobs[a.firing.Job].name
-	apply(c, judge.SerialWithJob, r)
 }

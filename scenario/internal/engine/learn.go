@@ -18,16 +18,19 @@ const modelRuns = 4
 type learner struct {
 	*runner
 	*model
-	plain   stepwiseRun
-	shifted stepwiseRun // at another time and with other IDs, and with early reads
-	watches []*watch    // for each number of steps
+	plain      stepwiseRun
+	shifted    stepwiseRun // at another time and with other IDs, and with early reads
+	second     stepwiseRun // at the same time as that run, with another seed
+	restarting stepwiseRun // with a restart after each step
+	doubts     []doubt
+	watches    []*watch // for each number of steps
 }
 
 // learn fills the model. The error says why the scenario cannot be searched.
 func (r *runner) learn() error {
 	l := &learner{runner: r, model: r.model, shifted: stepwiseRun{readsEarly: true, lingers: true}}
 	for _, stage := range []func() error{
-		l.tryRequests, l.learnPace, l.learnStates, l.checkVisible, l.checkSecondReplica,
+		l.learnReads, l.tryRequests, l.learnPace, l.learnStates, l.checkReads, l.checkVisible, l.checkSecondReplica,
 		l.learnTraffic, l.learnJobs, l.learnOldRelease,
 	} {
 		if err := stage(); err != nil || l.failure != nil {
@@ -47,18 +50,46 @@ func (l *learner) mustPass(v variation, play func(*client)) (*run.Result, bool) 
 	return x, l.failure == nil
 }
 
+// learnReads finds out what a state consists of: the replicas that Go functions can reach, and the
+// routes of the fakes. A path with a random ID is no route. If a run fails, the next stage says so.
+func (l *learner) learnReads() error {
+	var replicas []string
+	var routes [2][]string
+	for n := range routes {
+		l.observe(variation{number: n, isShifted: n > 0, surveys: true}, func(c *client) {
+			l.reusesStart = c.system.Startup.First.IsSaved()
+			if slices.ContainsFunc(c.reads, func(read *action) bool { return read.api == nil }) {
+				sendAndRest(c)
+				c.sendReads()
+				replicas, routes[n] = findSecondReplicas(c), c.usedRoutes()
+			}
+		})
+		if len(routes[0]) == 0 {
+			break
+		}
+	}
+	l.routes = slices.DeleteFunc(routes[0], func(route string) bool {
+		return !slices.ContainsFunc(routes[1], func(other string) bool { return state.SameOutline(route, other) })
+	})
+	if l.secondReplicas = replicas; replicas != nil {
+		l.scenario.addReplicasOfFunctions(replicas)
+	}
+	return nil
+}
+
 // tryRequests checks that the steps and the reads work.
 func (l *learner) tryRequests() error {
 	x, ok := l.mustPass(variation{isRecorded: true}, l.plain.play)
 	if !ok {
 		return nil
 	}
-	if err := l.plain.check(l.scenario, x); err != nil {
+	if err := l.checkPlainRun(x); err != nil || l.failure != nil {
 		return err
 	}
 	l.workOfRun, l.keyWorkOfRun = x.Work(), x.System.KeyWork
 	for i := range l.steps {
-		l.steps[i].answer = l.plain.answers[i]
+		got := l.plain.answers[i]
+		l.steps[i].answer, l.spec.Steps[i].Supplies = got, len(got.supplies.values)+len(got.supplies.cookies) > 0
 	}
 	for _, got := range l.plain.reads[len(l.steps)] {
 		l.usedByReads = append(l.usedByReads, got.used...)
@@ -66,7 +97,7 @@ func (l *learner) tryRequests() error {
 	if x, ok = l.mustPass(variation{number: 1, isShifted: true, isRecorded: true}, l.shifted.play); !ok {
 		return nil
 	}
-	return l.shifted.checkLike(&l.plain, l.scenario, x)
+	return l.checkShiftedRun(x)
 }
 
 // learnPace finds out how long the state keeps changing after each step. A worker that polls can be anywhere in its
@@ -156,6 +187,12 @@ func (l *learner) learnStates() error {
 		l.learnCaches(l.states)
 	}
 	l.learnStatistics()
+	if l.failure != nil {
+		return nil
+	}
+	l.learnStartupRequests()
+	l.learnGenerated()
+	l.learnDated()
 	l.learnEffects()
 	l.addReferences()
 	l.learnUnreadEnd()
@@ -173,15 +210,17 @@ func (l *learner) learnMask() (dependsOnReads bool) {
 		l.mask.Learn(w.reread.State, w.Readings[0].State)
 	}
 	ofRereads := l.mask.Clone()
-	second := stepwiseRun{lingers: true}
-	if _, ok := l.mustPass(variation{number: modelRuns, isShifted: true}, second.play); !ok {
+	l.second.lingers = true
+	if _, ok := l.mustPass(variation{number: modelRuns, isShifted: true}, l.second.play); !ok {
 		return false
 	}
-	for n, s := range second.states {
+	for n, s := range l.second.states {
 		l.mask.Learn(s, l.plain.states[n])
 	}
 	for n, unread := range l.states {
 		dependsOnReads = dependsOnReads || !l.mask.Matches(l.plain.states[n], unread) || !l.mask.Matches(l.shifted.states[n], unread)
+		stale, local := l.mask.Lagging(l.states[max(n-1, 0)], unread)
+		dependsOnReads, l.spec.Local = dependsOnReads || len(stale) > 0, append(l.spec.Local, local...)
 	}
 	l.learnLateChanges(l.watches, ofRereads)
 	if !dependsOnReads && len(l.changeLate) == 0 && l.shortJobTime() < l.settle {
@@ -191,7 +230,7 @@ func (l *learner) learnMask() (dependsOnReads bool) {
 	for n, w := range l.watches {
 		v := variation{number: modelRuns + 1, isShifted: true}
 		other, _ := l.sample(judge.FirstSteps(n), v, judge.Usual, w.lengthWithSpare())
-		if l.failure = judge.Works(&l.spec, judge.FirstSteps(n), other).Failure; l.failure != nil {
+		if l.failure = other.Check(&l.spec, judge.FirstSteps(n)); l.failure != nil {
 			return false
 		}
 		if n > 0 {
@@ -206,7 +245,7 @@ func (l *learner) learnMask() (dependsOnReads bool) {
 func (l *learner) learnEffects() {
 	for i, step := range l.scenario.steps {
 		before, after := l.states[i], l.states[i+1]
-		effects := changesBetween(l.mask, before, after)
+		effects := changesBetween(l.mask.Comparing(l.spec.Dated), before, after)
 		if l.steps[i].restsAfter > 0 {
 			effects = append(effects, changesBetween(l.mask, l.watches[i].end(), l.watches[i+1].end())...)
 		}
@@ -234,7 +273,7 @@ func (l *learner) checkSecondReplica() error {
 	first := slices.IndexFunc(steps, func(step *Step) bool { return !step.prepares })
 	var got *answer
 	x, ok := l.mustPass(variation{isRecorded: true}, func(c *client) {
-		c.sendAll(judge.FirstSteps(first).Steps)
+		c.sendAll(judge.FirstSteps(first).Steps())
 		got = c.sendFrom(c.session, first, 1)
 	})
 	if !ok || got.isAsListed {

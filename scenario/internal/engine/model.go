@@ -39,6 +39,12 @@ type model struct {
 	trials        []*trial
 	old           *oldRelease // nil without Scenario.UpgradeFrom
 
+	secondReplicas []string   // for each read that is a Go function, the other node that it can reach
+	routes         []string   // the routes of fakes that have a list of their own, such as "pay.example.com/charges"
+	heldAtRest     judge.Held // what the servers keep without any fault
+	reusesStart    bool       // most runs begin from the disks of a first start
+	mayRestart     bool       // the faults allow the restart of some server
+
 	afterRestart *restartModel // nil without restarts
 	jobs         []job
 	unraced      []string // the timers that are too expensive to wait for
@@ -80,6 +86,7 @@ type stepModel struct {
 
 // adopt takes the scenario of the first run, and checks that later runs have the same.
 func (m *model) adopt(s *Scenario) error {
+	s.addReplicasOfFunctions(m.secondReplicas)
 	if m.scenario != nil {
 		if !s.isLike(m.scenario) {
 			return errors.New("scenario: the steps or the reads differ between runs; list the same in every run, without random values")
@@ -97,6 +104,7 @@ func (m *model) adopt(s *Scenario) error {
 			IsIdempotent: step.isIdempotent,
 			IsOnce:       step.isOnce,
 			IsRefused:    step.isRefused,
+			Prepares:     step.prepares,
 			Saves:        step.saves,
 		})
 	}
@@ -140,7 +148,7 @@ func (m *model) shortJobTime() (longest time.Duration) {
 // mayOutlastPause reports whether the background work of some first steps may still go on when the next request is sent.
 func (m *model) mayOutlastPause(s judge.Sequence) bool {
 	isLong := func(i int) bool { return m.steps[i].pause == m.settle || m.steps[i].restsAfter > 0 }
-	return s.Firing == nil && len(s.Sides) == 0 && slices.ContainsFunc(s.Steps, isLong)
+	return slices.Equal(s, judge.InOrder(s.Steps()...)) && slices.ContainsFunc(s.Steps(), isLong)
 }
 
 // statesBeforeExpiry returns the states to which an expiry can return after a sequence. What the first steps have made
@@ -153,7 +161,7 @@ func (m *model) statesBeforeExpiry(s judge.Sequence) []*state.State {
 // restTime returns for how long the state may change after a sequence, or 0 if it has only short background work.
 // A sequence can repeat a step, whose jobs may then run one after the other.
 func (m *model) restTime(s judge.Sequence) (longest time.Duration) {
-	for _, step := range s.All() {
+	for _, step := range s.Steps() {
 		longest = max(longest, m.steps[step].restsAfter)
 	}
 	return 2 * longest
@@ -181,7 +189,14 @@ func (m *model) faultPhase() time.Duration {
 
 // phasesOf returns the lengths of the phases in a run of a trial. Only written checks need a quiet phase.
 func (m *model) phasesOf(t *trial) (faults, quiet time.Duration) {
-	faults = m.lengthOf(t.sequence(0, 1)) + t.extraTime.Round(time.Second) + 2*time.Second
+	var steps [2]int // Each trial gets the time of two steps.
+	if t.has(judge.RoleStep) {
+		steps = [2]int{t.sides[0].Index, t.sides[0].Index}
+	}
+	if t.isPair() {
+		steps[1] = t.sides[1].Index
+	}
+	faults = m.lengthOf(t.sequence().Then(judge.InOrder(steps[:]...)...)) + t.extraTime.Round(time.Second) + 2*time.Second
 	if m.hasChecks {
 		return faults, m.settle
 	}
@@ -190,7 +205,7 @@ func (m *model) phasesOf(t *trial) (faults, quiet time.Duration) {
 
 // lengthOf returns about how long a sequence takes.
 func (m *model) lengthOf(s judge.Sequence) (length time.Duration) {
-	for _, i := range s.All() {
+	for _, i := range s.Steps() {
 		length += m.steps[i].pause
 		if got := m.steps[i].answer; got != nil {
 			length += got.Took

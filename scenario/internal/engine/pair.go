@@ -17,7 +17,7 @@ func pairsOfSteps(m *model) (pairs []*trial) {
 			}
 			before, isPossible := m.stepsBefore(i, j)
 			t := &trial{
-				steps:      [2]int{i, j},
+				sides:      []judge.Actor{aStep(i), aStep(j)},
 				before:     before,
 				name:       first.name + " and " + second.name + " at once",
 				key:        kernel.KeyOf(first.id + "\n" + second.id),
@@ -37,7 +37,7 @@ func pairsOfSteps(m *model) (pairs []*trial) {
 // stepsBefore returns the steps that come before steps i and j run at once: those before i, and those whose values j
 // needs. isPossible is false if j needs a value that only i can supply.
 func (m *model) stepsBefore(i, j int) (before []int, isPossible bool) {
-	before = judge.FirstSteps(i).Steps
+	before = judge.FirstSteps(i).Steps()
 	for needy := []int{j}; len(needy) > 0; needy = needy[1:] {
 		for _, name := range m.steps[needy[0]].answer.used {
 			source := slices.IndexFunc(m.steps, func(s stepModel) bool { return s.answer.supplies.has(name) })
@@ -63,65 +63,47 @@ func (m *model) conflict(i, j int) bool {
 // place lets the steps between the steps of a pair come first, if the second step fails without them and they do not need
 // the first step.
 func (r *runner) place(t *trial) {
-	i, j := t.steps[0], t.steps[1]
+	i, j := t.sides[0].Index, t.sides[1].Index
 	if t.isPlaced || j <= i+1 {
 		return
 	}
 	t.isPlaced = true
-	works := func(s judge.Sequence) bool {
-		ref := r.referenceFor(t, s)
-		return !ref.IsUnreachable && ref.Sides[1] == ""
-	}
-	later := t.sequence(0, 1)
-	later.Steps = slices.DeleteFunc(judge.FirstSteps(j).Steps, func(step int) bool {
+	later := *t
+	later.before = slices.DeleteFunc(judge.FirstSteps(j).Steps(), func(step int) bool {
 		return step == i || step > i && r.model.spec.Steps[step].IsRefused // it may succeed without the first step
 	})
-	if !works(t.sequence(0, 1)) && works(later) {
-		t.before = later.Steps
+	if !r.secondSideWorks(t, 0) && r.secondSideWorks(&later, 0) {
+		t.before = later.before
 	}
 }
 
-// overtakings returns a run for each place at which one step of a pair can overtake the other step. If the steps in between
-// only make room for the second step, the pair also races without them.
-func overtakings(r *runner, t *trial) []plannedRun {
-	r.place(t)
-	runs := overtakingsInPlace(r, t)
-	if c := t.contest; c != nil && !slices.Equal(c.before, t.before) && r.referenceFor(c, c.sequence(1, 0)).Sides[1] == "" {
-		runs = append(runs, overtakingsInPlace(r, c)...)
-	}
-	return runs
+// secondSideWorks reports whether the second side of a pair succeeds in the order that a side leads.
+func (r *runner) secondSideWorks(t *trial, leader int) bool {
+	ref := r.referenceFor(t, t.sequence(leader, 1-leader))
+	return ref.Failure != nil || r.reaches(t, ref) && ref.Answers()[len(t.before)+1-leader].OK()
 }
 
-func overtakingsInPlace(r *runner, t *trial) (runs []plannedRun) {
+// reaches reports whether the steps before a trial have ended as listed in a reference.
+func (r *runner) reaches(t *trial, ref *judge.Reference) bool {
+	return slices.EqualFunc(t.before, ref.Answers()[:len(t.before)], func(step int, got *judge.Answer) bool {
+		return r.model.spec.Steps[step].EndsAsListed(got)
+	})
+}
+
+// runsOfPair returns the overtakings of a pair. If the steps in between only make room for the second
+// step, the pair also races without them.
+func runsOfPair(r *runner, t *trial) []plannedRun {
 	for leader := range 2 {
 		switch ref := r.referenceFor(t, t.sequence(leader, 1-leader)); {
-		case ref.Failure != nil: // the same order fails again as a run of the search, which has a story
+		case ref.Failure != nil: // The same order fails again as a run of the search, which has a story.
 			return []plannedRun{attempt{trial: t, leader: leader}.plan(true)}
-		case ref.IsUnreachable:
+		case !r.reaches(t, ref):
 			return nil
 		}
 	}
-	for leader := range 2 {
-		if a := (attempt{trial: t, leader: leader}); leader == 0 || !t.isDouble() {
-			send := func(c *client, between func()) { overlapSteps(c, a, between) }
-			other := r.model.steps[t.steps[1-leader]]
-			runs = append(runs, r.holdsOf(a, rival{other.data, other.answer.Took}, send)...)
-		}
-	}
-	// The run without a hold follows the likely holds, because its failure does not show which step is to blame.
-	return likelyFirst(append(runs, attempt{trial: t, atOnce: true}.plan(true)))
-}
-
-// likelyFirst moves the most promising run to the front, because every trial gets its first run.
-func likelyFirst(runs []plannedRun) []plannedRun {
-	best := slices.IndexFunc(runs, func(p plannedRun) bool { return p.IsLikely })
-	for i, p := range runs {
-		if p.IsLikely && !p.AtOnce && p.Rank < runs[best].Rank {
-			best = i
-		}
-	}
-	if best > 0 {
-		runs[0], runs[best] = runs[best], runs[0]
+	runs := overtakings(r, t)
+	if c := t.contest; c != nil && !slices.Equal(c.before, t.before) && r.secondSideWorks(c, 1) {
+		runs = append(runs, runsOfPair(r, c)...)
 	}
 	return runs
 }

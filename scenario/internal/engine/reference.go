@@ -2,6 +2,7 @@ package engine
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/hmdsefi/faultline/scenario/internal/judge"
@@ -84,7 +85,7 @@ func (r *runner) sample(of judge.Sequence, v variation, pace judge.Pace, restTim
 			restTime = max(restTime, c.model.lateness()+judge.Covered)
 		}
 		w.follow(c, forAsLongAs(restTime))
-		for n, step := range of.All() { // a refusal may have kept a lock that no read needs
+		for n, step := range of.Steps() { // a refusal may have kept a lock that no read needs
 			if !w.Answers[n].OK() {
 				w.Repeats = append(w.Repeats, &c.send(step).Answer)
 			}
@@ -103,33 +104,55 @@ func readOften(c *client) (readings []*judge.Reading) {
 	return readings
 }
 
-// sendSequence sends the steps of a sequence at the pace of a sample, and records their answers.
+// sendSequence makes the moves of a sequence at the pace of a sample, and records the responses.
 func sendSequence(c *client, s *judge.Sample, of judge.Sequence) {
-	if of.Firing != nil {
-		sendAroundFiring(c, s, of)
-		return
+	pace := s.Pace
+	if len(of.Steps()) < len(of) { // A job or a restart sets the pace.
+		pace = judge.Usual
 	}
-	var sides [2]*answer
-	all := of.All()
-	for n, step := range all {
-		if s.Pace == judge.Late && n == len(all)-1 {
+	var racers []racer
+	for n, move := range of {
+		isLast := n == len(of)-1
+		if pace == judge.Late && isLast {
 			time.Sleep(c.model.lateness())
 		}
-		var got *answer
-		if n < len(of.Steps) {
-			got = c.send(step)
-		} else {
-			side := of.Sides[n-len(of.Steps)]
-			got = c.sendFrom(c.session, step, side)
-			sides[side] = got
+		got := c.makeMove(move)
+		if s.SentBy = c.system.age(); got == nil {
+			continue
 		}
-		s.Answers, s.SentBy = append(s.Answers, &got.Answer), c.system.age()
-		if readsAtOnce := s.Pace == judge.Unfinished && n == len(all)-1; s.Pace != judge.Hurried && !readsAtOnce {
-			c.pauseAfter(step)
+		s.Answers = append(s.Answers, &got.Answer)
+		if move.IsRacing {
+			racers = append(racers, racer{Op: &judge.Op{Move: move}, got: got})
+		}
+		if move.IsRacing && (isLast || !of[n+1].IsRacing) {
+			slices.SortStableFunc(racers, func(a, b racer) int { return a.Side - b.Side })
+			c.keepValuesOf(racers)
+		}
+		if readsAtOnce := pace == judge.Unfinished && isLast; pace != judge.Hurried && !readsAtOnce {
+			c.pauseAfter(move.Index)
 		}
 	}
-	c.keepPair(of.Pair, sides)
-	if s.Pace == judge.Hurried { // the background work needs as long as at the usual pace
+	if pace == judge.Hurried { // The background work needs as long as at the usual pace.
 		time.Sleep(c.model.lengthOf(of))
 	}
+}
+
+// makeMove returns nil for a move that is no step.
+func (c *client) makeMove(m judge.Move) *answer {
+	switch {
+	case m.Role == judge.RoleWait:
+		c.approach(m)
+	case m.Role == judge.RoleJob:
+		c.perform(m.Actor)
+	case m.Role == judge.RoleRestart:
+		time.Sleep(m.After - c.system.age())
+		c.restartWithoutRead()
+	case m.IsRenewal:
+		return c.renew(m.Index)
+	case m.IsRacing, m.IsLost:
+		return c.sendFrom(c.session, m.Index, m.Side)
+	default:
+		return c.send(m.Index)
+	}
+	return nil
 }

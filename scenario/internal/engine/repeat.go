@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"net/http"
 	"slices"
 	"time"
 
@@ -73,14 +72,14 @@ func repeatedRequests(m *model) []*trial {
 		for n, s := range slices.Backward(m.states[:read.richest]) {
 			if got := s.Answers[i]; read.isServed && got.Problem != "" && !got.Skipped {
 				t := loadOfRead(m, i, "refusals of")
-				t.before, t.isUnlikely = judge.FirstSteps(n).Steps, true
+				t.before, t.isUnlikely = judge.FirstSteps(n).Steps(), true
 				trials = append(trials, t)
 				break
 			}
 		}
 	}
 	const name = "the whole scenario"
-	all := &trial{name: name, key: kernel.KeyOf(name), before: judge.FirstSteps(len(m.steps)).Steps}
+	all := &trial{name: name, key: kernel.KeyOf(name), before: judge.FirstSteps(len(m.steps)).Steps()}
 	all.load = loaded{name: name, send: func(c *client) *answer { return sendRemaining(c, 0) }}
 	return append(trials, all)
 }
@@ -104,27 +103,24 @@ func smallAndLarge(_ *runner, t *trial) []plannedRun {
 
 // sendRepeatedly repeats a request in its place. It repeats it again after the other steps, which may have removed what
 // it asks for.
-func sendRepeatedly(c *checker, a attempt, _ []judge.Sequence) {
-	if !c.reach(a.before) {
-		return
-	}
-	c.system.watchSockets()
+func sendRepeatedly(p *player, a attempt) {
+	p.system.watchSockets()
 	times := fewRepeats
 	if a.isLarge && a.load.isServed {
 		times = manyRepeats
 	} else if a.isLarge { // the whole scenario
 		times = someRepeats
 	}
-	send := func() *answer { return a.load.send(c.client) }
-	if next := len(a.before) + len(a.load.steps); repeatOften(c, a, times, "", send) && next < len(c.steps) {
-		sendRemaining(c.client, next)
-		repeatOften(c, a, min(times, someRepeats), "", send)
+	send := func() *answer { return a.load.send(p.client) }
+	if next := len(a.before) + len(a.load.steps); repeatOften(p, a, times, "", send) && next < len(p.steps) {
+		sendRemaining(p.client, next)
+		repeatOften(p, a, min(times, someRepeats), "", send)
 	}
 }
 
 // repeatOften sends a request until the service fails, and has that judged. If how is empty, the answers say it.
-func repeatOften(c *checker, a attempt, times int, how string, send func() *answer) (passes bool) {
-	r := &judge.Load{Subject: a.load.name, Steps: a.load.steps, How: how, Samples: []judge.Held{c.system.held()}}
+func repeatOften(p *player, a attempt, times int, how string, send func() *answer) (passes bool) {
+	r := &judge.Load{Subject: a.load.name, Steps: a.load.steps, How: how, Samples: []judge.Held{p.system.held()}}
 	var got *answer
 	for n := 1; n <= times; n++ {
 		if got = send(); got.ShowsOutage() {
@@ -134,22 +130,22 @@ func repeatOften(c *checker, a attempt, times int, how string, send func() *answ
 			r.How = circumstanceOf(got)
 		}
 		time.Sleep(a.load.pause)
-		if got.Status == http.StatusTooManyRequests { // or a rate limit would refuse all further repeats
+		if got.Reason == judge.RateLimited { // or a rate limit would refuse all further repeats
 			time.Sleep(time.Second)
 		}
-		r.Samples = append(r.Samples, c.system.held())
-		if line, grows := r.Growing(); grows && !line.IsPooled { // a pool of another library may still be filling
+		r.Samples = append(r.Samples, p.system.held())
+		if line, grows := r.Growing(); grows && line.Resource == judge.Socket { // a pool of another library may still be filling
 			times = max(times, someRepeats)
 		}
 	}
 	if r.How == "" {
 		r.How = circumstanceOf(&answer{})
 	}
-	return checkRecovery(c, a, r, isTurnedAway(got))
+	return checkRecovery(p, a, r, isTurnedAway(got))
 }
 
 func isTurnedAway(got *answer) bool {
-	return got.ShowsOutage() || got.Status == http.StatusTooManyRequests
+	return got.ShowsOutage() || got.Reason == judge.RateLimited
 }
 
 func circumstanceOf(got *answer) string {
@@ -160,30 +156,32 @@ func circumstanceOf(got *answer) string {
 }
 
 // checkRecovery waits until the service answers and its connections come back, and has that judged.
-func checkRecovery(c *checker, a attempt, r *judge.Load, hasFailed bool) (passes bool) {
-	c.timeout = 2 * judge.Covered // much data can make a read slow
-	r.Waited = c.system.poll(c.limitOf(c.model.leaseTime()), func() bool {
-		if r.Left, r.Stuck = c.system.held(), nil; r.Leaks() {
+func checkRecovery(p *player, a attempt, r *judge.Load, hasFailed bool) (passes bool) {
+	p.timeout = 2 * judge.Covered // much data can make a read slow
+	r.Waited = p.system.poll(p.limitOf(p.model.leaseTime()), func() bool {
+		if r.Left, r.Stuck = p.system.held(), nil; r.Leaks() {
 			return false
 		}
-		r.Stuck = newFailureOfRead(c.client)
+		r.Stuck = newFailureOfRead(p.client)
 		if r.Stuck == nil && hasFailed && !a.load.isRead {
-			if got := a.load.send(c.client); isTurnedAway(got) {
+			if got := a.load.send(p.client); isTurnedAway(got) {
 				r.Stuck = &got.Answer
 			}
 		}
 		return r.Stuck == nil
 	})
-	c.timeout = 0
-	return apply(c, judge.Sustains, r).Passes()
+	p.timeout = 0
+	return p.count(r)
 }
 
 // newFailureOfRead sends the reads. It returns an answer that says that the service cannot serve a read, unless a run without
 // faults has got that answer too.
 func newFailureOfRead(c *client) *judge.Answer {
 	for i, got := range c.sendReads() {
-		isUsual := slices.ContainsFunc(c.model.states, func(s *state.State) bool { return s.Answers[i].Problem == got.Problem })
-		if (isTurnedAway(got) || got.Status >= http.StatusInternalServerError) && !isUsual {
+		isUsual := slices.ContainsFunc(c.model.states, func(s *state.State) bool {
+			return s.Answers[i].Problem == got.Problem && s.Answers[i].IsOutage != got.IsDeclined()
+		})
+		if (isTurnedAway(got) || got.IsServerFailure()) && !isUsual {
 			return &got.Answer
 		}
 	}

@@ -32,7 +32,14 @@ type request struct {
 }
 
 func (r *request) action() action {
-	return action{name: r.method + " " + r.target, place: r.place, do: r.send}
+	return action{name: r.method + " " + r.target, place: r.place, do: r.send, api: r.api}
+}
+
+func (r *request) setBody(body string) {
+	if looksLikeJSON(body) && r.header["Content-Type"] == nil {
+		r.header.Set("Content-Type", "application/json")
+	}
+	r.body = func(f filler) string { return f.fill(body, escaperFor(r.header.Get("Content-Type"))) }
 }
 
 func (r *request) send(c *Call) *answer {
@@ -47,23 +54,23 @@ func (r *request) send(c *Call) *answer {
 	c.record.send(req)
 	response, err := transport.RoundTrip(req)
 	if err != nil {
-		return failed(judge.NoAnswer, err.Error())
+		return failed(judge.NoAnswer, err.Error()).as(disconnected)
 	}
 	defer func() { _ = response.Body.Close() }()
 	c.hasBegun.Store(true)
 	body, err := bodyOf(response)
 	if err != nil {
-		return failed(judge.NoAnswer, err.Error())
+		return failed(judge.NoAnswer, err.Error()).as(disconnected)
 	}
 	c.record.receive(response.StatusCode, response.Header, body)
 	got := answerOf(body, nil)
 	switch status := response.StatusCode; {
 	case status >= http.StatusBadRequest:
-		got = failed(statusText(status), string(body))
+		got = failed(statusText(status), string(body)).as(classOfStatus(status))
 	case status >= http.StatusMultipleChoices && r.isRead:
-		got.Problem = statusText(status)
+		got.Outcome, got.Problem = judge.Unknown, statusText(status)
 	}
-	got.Status, got.header, got.url, got.advice = response.StatusCode, response.Header, req.URL, advice
+	got.status, got.header, got.url, got.advice = response.StatusCode, response.Header, req.URL, advice
 	for _, set := range response.Cookies() {
 		got.supplies.cookies = append(got.supplies.cookies, cookieOf(r.api.number, req.URL, set))
 	}

@@ -1,37 +1,40 @@
 package engine
 
 import (
-	"net/http"
 	"time"
 
 	"github.com/hmdsefi/faultline/scenario/internal/judge"
 )
 
-// resolve finds out what has become of a step that has failed, repeats it if it has not happened, and has that judged.
-func resolve(c *checker, step int, refusal *answer) judge.Verdict {
-	r := &judge.FailedStep{Step: step, Answer: &refusal.Answer}
-	if c.steps[step].prepares {
-		prepareAgain(c, r)
-		return apply(c, judge.Prepared, r)
-	}
-	if c.steps[step].isRefused {
-		if !refusal.OK() {
-			awaitRefusal(c, r)
-		}
-		return apply(c, judge.StaysRefused, r)
-	}
-	r.First, _ = c.awaitBriefly(func() *judge.Reading { return readWithout(c.client, step) }, r.Before(), r.After())
+// resolve finds out what has become of a step that has not ended as listed. The client retries the
+// step unless it has happened. The marks Idempotent and Once promise what a retry does even then.
+func (p *player) resolve(first *judge.Op) {
+	step, last := p.steps[first.Index], first
 	switch {
-	case !apply(c, judge.HasHappened, r).Holds:
-		retry(c, r)
-	case c.steps[step].isIdempotent, c.steps[step].isOnce:
-		repeat(c, r)
+	case first.Answer.OK(): // It should have been refused.
+		first.IsLastTry = true
+		p.awaitBriefly(p.read)
+	case step.prepares, step.isRefused:
+		last = p.insist(first.Index, first, nil)
+	default:
+		state, v := p.awaitBriefly(func() *judge.Reading { return readWithout(p.client, first.Index) })
+		hasHappened := v.Holds && v.End.Extent() > first.Index
+		if !hasHappened || step.isIdempotent || step.isOnce {
+			state.IsProvisional = true
+			last = p.insist(first.Index, first, &stateBeforeRetry{state.Reading, hasHappened})
+		}
 	}
-	v := apply(c, judge.Whole, r)
-	if hasLostAnswer := len(v.End.Steps) > step && (r.Retry == nil || !r.Retry.OK()); hasLostAnswer {
-		c.session = c.session.without(c.steps[step].saves)
+	if p.check() && !last.Answer.OK() && !step.isRefused {
+		p.session = p.session.without(step.saves)
+		p.isOffList = p.spec.Steps[first.Index].Supplies
 	}
-	return v
+	p.isOffList = p.isOffList || p.verdict.End.Extent() != p.next
+}
+
+// stateBeforeRetry is what the client has seen after a step's first try.
+type stateBeforeRetry struct {
+	*judge.Reading
+	showsStep bool
 }
 
 // readWithout reads without the values that a step may have replaced.
@@ -48,75 +51,71 @@ func readWithout(c *client, step int) *judge.Reading {
 	return got
 }
 
-// retry sends a step again, until it succeeds or turns out to have happened.
-func retry(c *checker, r *judge.FailedStep) {
-	isResolved := false
+// insist sends a step until it succeeds, or until a serial run explains its failure. It records the
+// last try and the state after it. first and early may be nil.
+func (p *player) insist(step int, first *judge.Op, early *stateBeforeRetry) (last *judge.Op) {
+	var state *judge.Op
+	var isDone, hasDroppedEffect bool
 	try := func() bool {
-		r.Retry = &c.send(r.Step).Answer
-		if isResolved = r.Retry.OK(); !isResolved {
-			r.Last = readWithout(c.client, r.Step)
-			r.Last.Overdue = r.First
-			isResolved = apply(c, judge.HasHappened, r).Holds
+		hasDroppedEffect = hasDroppedEffect || first == nil && last != nil && !last.Answer.IsDeclined()
+		p.record.Remove(last)
+		p.record.Remove(state)
+		last, _ = p.sendStep(step)
+		last.FirstTry, last.IsLastTry, state = first, true, nil
+		if isDone = p.endsTries(last); !isDone {
+			state = p.look(func() *judge.Reading { return readWithout(p.client, step) }, nil)
+			if early != nil {
+				state.Reading.Overdue = early.Reading
+			}
+			isDone = p.explains(judge.Thorough).Holds
 		}
-		return isResolved
+		return isDone
 	}
-	patience := c.patience(c.model.slowJobTime())
-	r.Waited = c.system.poll(c.limitOf(c.model.settle+patience), try)
-	if !isResolved && patience < c.model.leaseTime() && r.Retry.Status == http.StatusTooManyRequests {
-		// The first try may have counted against a rate limit.
-		r.Waited += c.system.poll(c.limitOf(c.model.leaseTime()), try)
+	patience := p.patience(p.model.slowJobTime())
+	waited := p.system.poll(p.limitOf(p.model.settle+patience), try)
+	if !isDone && patience < p.model.leaseTime() && last.Answer.Reason == judge.RateLimited {
+		waited += p.system.poll(p.limitOf(p.model.leaseTime()), try) // The first try may have used up the quota.
 	}
-	if !r.Retry.OK() {
+	last.Waited, p.hasServed = waited, last.Answer.IsServed()
+	if hasDroppedEffect && state == nil { // No first try stands for the failed tries, which may have happened.
+		p.hasStopped = true
+	} else if state == nil {
+		p.awaitResultOf(last, early)
+	}
+	return last
+}
+
+// endsTries reports whether a response is the service's last word, whatever the state is.
+func (p *player) endsTries(op *judge.Op) bool {
+	switch got, step := op.Answer, p.steps[op.Index]; {
+	case got.OK():
+		return true
+	case step.prepares:
+		return got.IsServed()
+	case step.isRefused:
+		return got.EndsLike(&p.model.steps[op.Index].answer.Answer)
+	}
+	return op.FirstTry == nil && op.Answer.Outcome == judge.Refused
+}
+
+func (p *player) awaitResultOf(last *judge.Op, early *stateBeforeRetry) {
+	step, after := p.steps[last.Index], judge.FirstSteps(last.Index+1)
+	if last.FirstTry != nil && (early == nil || !early.showsStep) {
+		p.session = p.session.unsureOf(step.saves)
+	}
+	p.pauseAfter(last.Index)
+	if step.prepares {
+		p.awaitBriefly(p.read)
 		return
 	}
-	c.session = c.session.unsureOf(c.steps[r.Step].saves)
-	ends := r.EndsAfterRetry(c.spec)
-	got, isRight := c.await(c.read, ends...)
-	if rest := c.model.restTime(r.After()); isRight && rest > 0 && c.fits(r.First, judge.Quick, ends[:1]) {
-		time.Sleep(rest) // only the step's slow job shows how often the step has happened
-		got, _ = c.await(c.readFinal, ends...)
+	state, isRight := p.await(p.read)
+	rest, wasInvisible := p.model.restTime(after), false
+	if isRight && rest > 0 && early != nil && !early.showsStep {
+		inSimulator(func() { wasInvisible = judge.Fits(p.spec, early.Reading, after) })
 	}
-	r.Last = got.Reading
-}
-
-// repeat sends a step again that has happened, because its marks promise what then follows.
-func repeat(c *checker, r *judge.FailedStep) {
-	r.Retry = &c.send(r.Step).Answer
-	if r.Retry.OK() && c.steps[r.Step].isOnce {
-		return
-	}
-	if !r.Retry.OK() {
-		c.session = c.session.without(c.steps[r.Step].saves)
-	}
-	c.pauseAfter(r.Step)
-	got, _ := c.await(c.read, r.After())
-	r.Last = got.Reading
-}
-
-// prepareAgain sends a preparation again, until the service deals with it.
-func prepareAgain(c *checker, r *judge.FailedStep) {
-	isServed := false
-	r.Waited = c.system.poll(c.limitOf(c.model.settle+c.patience(c.model.slowJobTime())), func() bool {
-		r.Retry = &c.send(r.Step).Answer
-		isServed = apply(c, judge.IsServed, r).Holds
-		return isServed
-	})
-	if isServed {
-		c.session = c.session.unsureOf(c.steps[r.Step].saves)
-		r.Last, _ = c.awaitBriefly(c.read, r.After())
-	}
-}
-
-// awaitRefusal sends a step of [Step.Refused] again, until the service decides on it.
-func awaitRefusal(c *checker, r *judge.FailedStep) {
-	isRefused := false
-	r.Waited = c.system.poll(c.limitOf(c.model.settle+c.patience(c.model.slowJobTime())), func() bool {
-		got := c.send(r.Step)
-		r.Retry, isRefused = &got.Answer, got.isAsListed
-		return isRefused || got.OK()
-	})
-	if isRefused {
-		got, _ := c.await(c.read, r.EndsAfterRefusal()...)
-		r.Last = got.Reading
+	if wasInvisible { // Only the step's slow job shows how often the step has happened.
+		time.Sleep(rest)
+		p.record.Remove(state)
+		p.await(p.readFinal)
 	}
 }

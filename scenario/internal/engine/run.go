@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"net"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,7 +16,6 @@ import (
 	"github.com/hmdsefi/faultline/internal/cputime"
 	"github.com/hmdsefi/faultline/internal/previous"
 	"github.com/hmdsefi/faultline/internal/runner/bridge"
-	"github.com/hmdsefi/faultline/internal/runner/choice"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/search"
@@ -63,9 +63,9 @@ type runner struct {
 	play      func(*client) // of a reference run
 	accepted  []string      // see run.Config.Excused
 	upgrade   *upgrade      // nil unless the schedule has one
-	checker   *checker
-	isPatient bool // see checker.isPatient
-	isDone    bool // the client has finished
+	player    *player
+	mode
+	isDone bool // the client has finished
 
 	skipsRestart bool // see run.Config.SkipsRestart
 }
@@ -74,7 +74,9 @@ type runner struct {
 type variation struct {
 	from       *previous.Release // nil for the working tree
 	number     int
-	isShifted  bool // it starts at another time, from empty disks, and with other IDs
+	isShifted  bool      // it starts at another time, from empty disks, and with other IDs and ports
+	start      time.Time // replaces that time, unless it is zero
+	isCold     bool      // it starts from empty disks
 	isRecorded bool
 	surveys    bool
 	stalls     []kernel.Choice
@@ -84,6 +86,9 @@ func (v variation) seed() uint64 { return uint64(v.number) + 1 }
 
 // shift changes each part of a time, from the second to the day.
 const shift = 49*time.Hour + 7*time.Minute + 13*time.Second
+
+// shiftWithinDay is longer than nearly all runs.
+const shiftWithinDay = 3*time.Hour + 7*time.Minute + 13*time.Second
 
 // Strategy implements [bridge.Scenario].
 func (r *runner) Strategy(baseSeed uint64) search.Races {
@@ -143,7 +148,7 @@ func (r *runner) checkTrial(c run.Config, name string) *run.Result {
 	if len(runs) > 0 {
 		named = runs[min(n, len(runs)-1)] // a fix can remove places
 	}
-	c.Replay, c.Sites = named.schedule, &run.AtSites{Phase: c.Sites.Phase, Step: t.name, Suspect: named.suspect}
+	c.Replay, c.Sites = named.schedule, &run.AtSites{Phase: c.Sites.Phase, Step: cmp.Or(named.step, t.name), Suspect: named.suspect}
 	check := t.kind.check
 	if check == nil {
 		check = (*runner).check
@@ -161,7 +166,7 @@ func (r *runner) checkTrial(c run.Config, name string) *run.Result {
 func (r *runner) run(c run.Config) *run.Result {
 	u, err := r.upgradeIn(c.Replay)
 	if err != nil {
-		r.checker = nil
+		r.player = nil
 		return &run.Result{SetupErr: err}
 	}
 	if r.upgrade = u; u != nil {
@@ -170,12 +175,12 @@ func (r *runner) run(c run.Config) *run.Result {
 	if !r.opt.NoCryptoSeed { // a reference run may have drawn from it
 		draws.Reseed(c.Seed)
 	}
-	r.checker, r.isDone, r.accepted = nil, false, c.Excused
+	r.player, r.isDone, r.accepted = nil, false, c.Excused
 	r.skipsRestart = c.SkipsRestart
 	x := r.execute(c, r.deadline)
 	r.addWork(c, x)
-	if x.System != nil && r.checker != nil {
-		x.System.Evidence.Exchanges = r.checker.exchanges
+	if x.System != nil && r.player != nil {
+		x.System.Evidence.Exchanges = r.player.exchanges
 	}
 	return x
 }
@@ -187,8 +192,8 @@ func (r *runner) observe(v variation, play func(*client)) *run.Result {
 	}
 	c := run.Config{Seed: v.seed(), Replay: &fault.Schedule{Seed: v.seed(), Choices: v.stalls}, Silent: true, ListsVisits: v.surveys}
 	c.From = v.from
-	if v.isShifted {
-		c.Replay.Choices = []kernel.Choice{{Point: choice.ColdStart, Value: 1}}
+	if v.isShifted || v.isCold {
+		c.Replay.Choices = []kernel.Choice{coldStart}
 	}
 	if v.isRecorded {
 		c.Level, c.Contents = kernel.LevelFull, v.surveys
@@ -234,7 +239,7 @@ func describeFailure(x *run.Result) string {
 // Setup implements [bridge.Scenario].
 func (r *runner) Setup(public any, parts *world.World) {
 	m, w := r.model, public.(*faultline.World)
-	c := &checker{client: &client{Scenario: new(Scenario), model: m, system: &system{World: parts}}}
+	c := &player{client: &client{Scenario: new(Scenario), model: m, system: &system{World: parts}}}
 	play := r.prepare(c)
 	r.setup(w, c.Scenario)
 	if err := cmp.Or(c.finish(), m.adopt(c.Scenario)); err != nil {
@@ -243,7 +248,7 @@ func (r *runner) Setup(public any, parts *world.World) {
 	}
 	c.transcribe(parts.Sim)
 	if !parts.Plan.HasRules() {
-		w.Faults(append(fault.Default(), fault.BadHTTPCalls()...))
+		setDefaultFaults(w, c.system)
 	}
 	if err := addFakes(w, parts, c.fakes); err != nil {
 		parts.Sim.Misuse(fmt.Errorf("scenario: cannot install the certificate of the fakes: %w", err))
@@ -256,7 +261,7 @@ func (r *runner) Setup(public any, parts *world.World) {
 	}
 	c.system.skipsRestart = r.skipsRestart
 	c.spec = new(m.spec)
-	c.spec.Accepted, c.isPatient = r.accepted, r.isPatient
+	c.spec.Accepted, c.mode = r.accepted, r.mode
 	w.GoClient(customerNode, func(history *faultline.Client) {
 		if history.Node().Boot() > 1 {
 			message := "a fault has restarted the node " + customerNode + "; aim faults at the servers"
@@ -265,6 +270,7 @@ func (r *runner) Setup(public any, parts *world.World) {
 		c.history = history
 		time.Sleep(moment) // a server without a probe starts meanwhile
 		c.system.begin()
+		c.pools = c.system.pools
 		inSimulator(func() { m.weight = cmp.Or(m.weight, c.system.weight()) })
 		play()
 		r.isDone = true
@@ -275,39 +281,44 @@ func (r *runner) Setup(public any, parts *world.World) {
 	if r.variation != nil && parts.Programs.Runtime != nil {
 		parts.Programs.Runtime.Known = r.noteDataRace
 	}
+	parts.Startup.AfterCrash = c.system.probeSessions
 	parts.IsBusy = func() bool { return !r.isDone }
-	r.checker = c
+	r.player = c
 }
 
 // prepare sets the phases of the current run, and returns what its client does.
-func (r *runner) prepare(c *checker) (play func()) {
-	m, plan := r.model, c.system.Plan
+func (r *runner) prepare(p *player) (play func()) {
+	m, plan := r.model, p.system.Plan
 	a, isOfTrial := m.attemptIn(plan.Replay)
-	k := kinds[0]
+	if !isOfTrial {
+		a.trial = &trial{kind: kinds[0]}
+	}
+	if r.variation == nil && (a.kind.watchesCalls || r.repeatsFault) {
+		p.system.Sim.OnCall(func(kernel.Site) {}) // only connections that are watched from their start announce calls
+	}
 	switch {
 	case r.variation != nil:
 		const forever = 10 * 365 * 24 * time.Hour // written checks have no deadline before it
 		plan.SetLengths(forever, m.settle)
-		return func() { r.playReference(c.client) }
+		return func() { r.playReference(p.client) }
 	case r.upgrade != nil && plan.Replay != nil: // a first start has no schedule
-		return r.prepareUpgrade(c, r.upgrade)
+		return r.prepareUpgrade(p, r.upgrade)
 	case isOfTrial:
-		if k = a.kind; k.watchesCalls {
-			c.system.Sim.OnCall(func(kernel.Site) {}) // only connections that are watched from their start announce calls
-		}
-		c.system.Sim.ChoicePoint(a.choice().Point).SettleOf(0, a.choice().Of, 1)
+		p.system.Sim.ChoicePoint(a.choice().Point).SettleOf(0, a.choice().Of, 1)
 		plan.SetLengths(m.phasesOf(a.trial))
 	case plan.Sites != nil:
 		plan.SetLengths(m.faultPhase()+m.slowJobTime(), m.settle)
 	default:
 		plan.SetLengths(m.faultPhase(), m.settle)
 	}
-	return func() { k.send(c, a, k.ends(m, a.trial)) }
+	return func() { p.play(a) }
 }
 
 // apply adapts a world that the setup has filled.
 func (v *variation) apply(parts *world.World) {
-	if v.isShifted {
+	if !v.start.IsZero() {
+		parts.Sim.SetStart(v.start)
+	} else if v.isShifted {
 		parts.Sim.SetStart(parts.Sim.Start().Add(shift))
 	}
 	if v.surveys {
@@ -321,7 +332,26 @@ func (r *runner) playReference(c *client) {
 			c.system.Services.SkipIDs()
 			done()
 		})
+		skipPort()
 	}
 	r.play(c)
 	c.system.endRun()
+}
+
+// skipPort gives the client's connections other ports, because a service may store the address of its caller.
+func skipPort() {
+	if listener, err := net.Listen("tcp", ":0"); err == nil {
+		_ = listener.Close() // Nobody has connected.
+	}
+}
+
+// setDefaultFaults gives a test its faults. Written checks would take any harm of a file error for
+// a failure, so such a test must ask for file errors.
+func setDefaultFaults(w *faultline.World, s *system) {
+	rules := append(fault.Default(), fault.BadHTTPCalls()...)
+	if s.triesFileErrors = !s.Checks.Any(); s.triesFileErrors {
+		rules = append(rules, fault.Rule{Kind: fault.FileError, Target: fault.Target{Group: "servers"}, Profiles: []string{"EIO"}})
+		s.Plan.SparedAtStart = []fault.Kind{fault.FileError}
+	}
+	w.Faults(rules)
 }

@@ -6,9 +6,11 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
+	"strings"
 
 	"github.com/hmdsefi/faultline/scenario/internal/judge"
 	"github.com/hmdsefi/faultline/scenario/internal/state"
+	"github.com/hmdsefi/faultline/simgo"
 )
 
 // Scenario holds the steps and the reads that a test has listed.
@@ -19,7 +21,9 @@ type Scenario struct {
 	repeatable  []mention // the reads of AtLeastOnce
 	allowed     []allowance
 	fakes       []*fake
-	upgradeFrom mention // the revision; empty without an upgrade
+	upgradeFrom mention      // the revision; empty without an upgrade
+	keyNames    []string     // see scenario.Scenario.IdempotencyKey
+	pools       *simgo.Pools // nil until the client has begun
 	apis        int
 	mistakes    []error
 	transcript  *transcript // may be nil
@@ -42,6 +46,13 @@ type action struct {
 	name  string
 	place string // of the line that has added it
 	do    func(*Call) *answer
+
+	api  *API  // nil for a Go function
+	fake *fake // nil unless the action reads what a fake has received
+
+	// A read has a copy for each further replica.
+	replica     int
+	replicaName string
 
 	transcript *transcript // may be nil
 }
@@ -133,7 +144,7 @@ func (s *Scenario) goAction(name, place string, f Func) action {
 	if name == "" || f == nil {
 		s.mistake(place, "a step or a read needs a name and a function")
 	}
-	return action{name: name, place: place, do: func(c *Call) *answer { return answerOf(f(c)) }}
+	return action{name: name, place: place, do: func(c *Call) *answer { return s.callFunction(f, c) }}
 }
 
 func (s *Scenario) addStep(a action, body string) *Step {
@@ -178,10 +189,12 @@ func (s *Scenario) finish() error {
 		names = append(names, read.name)
 	}
 	for _, read := range s.repeatable {
-		if !slices.Contains(names, read.name) {
-			s.mistake(read.place, "AtLeastOnce names the unknown read %q; the reads are %q", read.name, names)
+		if host, _, _ := strings.Cut(read.name, "/"); !slices.Contains(names, read.name) && !s.hasFake(host) {
+			s.mistake(read.place, "AtLeastOnce names the unknown read %q; the reads are %q, and a path may follow the host of a fake",
+				read.name, names)
 		}
 	}
+	s.addReplicasOfAPIs()
 	return errors.Join(s.mistakes...)
 }
 

@@ -18,12 +18,12 @@ type reply struct {
 }
 
 func replyOf(got *answer) reply {
-	r := reply{request: got.Request, status: got.Status}
+	r := reply{request: got.Request, status: got.status}
 	if link, err := url.Parse(got.header.Get("Location")); err == nil {
 		r.location = link.Path
 	}
-	if got.Status < http.StatusMultipleChoices {
-		r.page = withoutTags(string(got.body))
+	if got.status < http.StatusMultipleChoices {
+		r.page = withoutTags(string(got.Body))
 	}
 	return r
 }
@@ -40,7 +40,7 @@ func withoutTags(page string) string {
 
 // isSignedOut reports whether an answer says that the session is gone, as it may be after a restart.
 func (m *model) isSignedOut(got *answer) bool {
-	return got.Status == http.StatusUnauthorized || len(m.signedOut) > 0 && slices.Contains(m.signedOut, replyOf(got))
+	return got.Outcome == judge.SignedOut || len(m.signedOut) > 0 && slices.Contains(m.signedOut, replyOf(got))
 }
 
 // preparation is a step of [Step.Prepare] that has succeeded.
@@ -66,12 +66,20 @@ func (c *client) signsInAgain(got *answer) (hasSignedIn bool) {
 		saves := c.steps[p.step].saves
 		isFormToken := func(s judge.Save) bool { return p.supplied.values[s.Name].isFormToken }
 		if slices.ContainsFunc(got.credentials, p.supplied.has) || slices.ContainsFunc(saves, isFormToken) {
-			again := c.sendFrom(c.session, p.step, 0)
-			c.session = c.session.with(again).unsureOf(saves)
-			hasSignedIn = hasSignedIn || again.OK()
+			hasSignedIn = c.renew(p.step).OK() || hasSignedIn
 		}
 	}
 	return hasSignedIn
+}
+
+// renew repeats a preparation.
+func (c *client) renew(step int) *answer {
+	got := c.sendFrom(c.session, step, 0)
+	c.session = c.session.with(got).unsureOf(c.steps[step].saves)
+	if got.OK() && c.onRenewal != nil {
+		c.onRenewal(step, got)
+	}
+	return got
 }
 
 // learnSignedOut finds out how the service refuses a lost session. It sends each request with spoiled credentials.
@@ -126,13 +134,13 @@ func (c *client) tryWithoutSession(a *action, usual *answer) (refusals []reply) 
 	}
 	missing := try(credentials, func(string) string { return "" })
 	unknown := try(credentials, garbled)
-	if missing != unknown && missing.status/100 == usual.Status/100 { // the request needs no session, and has succeeded
+	if missing != unknown && missing.status/100 == usual.status/100 { // the request needs no session, and has succeeded
 		return nil
 	}
 	refusals = []reply{missing, unknown}
 	tokens := slices.DeleteFunc(credentials, func(name string) bool { return !c.session.values[name].isFormToken })
 	if len(tokens) > 0 {
-		if stale := try(tokens, garbled); stale.status/100 != usual.Status/100 {
+		if stale := try(tokens, garbled); stale.status/100 != usual.status/100 {
 			refusals = append(refusals, stale)
 		}
 	}

@@ -20,8 +20,8 @@ func stepsAfterAStart(m *model) []*trial {
 }
 
 // sendAfterAStart needs no judge, because a data race fails the run by itself.
-func sendAfterAStart(c *checker, _ attempt, _ []judge.Sequence) {
-	c.system.restart()
-	time.Sleep(c.model.afterRestart.takes + moment)
-	c.sendAll(judge.FirstSteps(len(c.steps)).Steps)
+func sendAfterAStart(p *player, _ attempt) {
+	p.system.restart()
+	time.Sleep(p.model.afterRestart.takes + moment)
+	p.sendAll(judge.FirstSteps(len(p.steps)).Steps())
 }

@@ -14,10 +14,12 @@ import (
 // A number stays in the comparison if a step has created it, or if the steps that change it have no effect that lasts.
 // A restart then loses something, which is a finding.
 func (l *learner) learnStatistics() {
-	restarting := stepwiseRun{restarts: true}
+	restarting := &l.restarting
+	restarting.restarts = true
 	if _, ok := l.mustPass(variation{number: 2}, restarting.play); !ok {
 		return
 	}
+	l.mayRestart = restarting.restarted[0] != nil
 	var reset, created []state.Field
 	for n, restarted := range restarting.restarted {
 		if restarted == nil {
@@ -25,7 +27,7 @@ func (l *learner) learnStatistics() {
 		}
 		for _, f := range l.mask.ChangedNumbers(restarting.states[n], restarted) {
 			reset = append(reset, f)
-			if slices.ContainsFunc(judge.FirstSteps(n).Steps, func(step int) bool { return l.creates(step, f) }) {
+			if slices.ContainsFunc(judge.FirstSteps(n).Steps(), func(step int) bool { return l.creates(step, f) }) {
 				created = append(created, f)
 			}
 		}

@@ -17,10 +17,13 @@ type system struct {
 	began      time.Duration // when the client began
 	firstBoots []int         // at that time
 
+	firstTimers []simgo.PendingTimer // at that time
+
 	pools *simgo.Pools
 	dials []dial // see system.watchSockets
 
 	restsAt           time.Duration // when the work of all steps is over; 0 if that is not known
+	triesFileErrors   bool          // although the test has not asked for them
 	hasCutWait        bool          // because of its events
 	skipsRestart      bool          // see run.Config.SkipsRestart
 	hasHungUp         bool          // the customer has, without a fault of the schedule
@@ -41,8 +44,11 @@ func (s *system) inEvent(f func(done func())) {
 }
 
 func (s *system) begin() {
-	s.began, s.firstBoots = s.now(), s.boots()
-	inSimulator(func() { s.pools = s.Programs.Runtime.WatchPools() })
+	s.began, s.firstBoots, s.firstTimers = s.now(), s.boots(), s.timers()
+	inSimulator(func() {
+		s.pools = s.Programs.Runtime.WatchPools()
+		s.Programs.Runtime.MayGiveUp = s.hasDefaultFileError
+	})
 }
 
 func (s *system) now() time.Duration { return s.Sim.Now().Sub(0) }
@@ -77,11 +83,16 @@ func (s *system) restart() bool {
 func (s *system) endDeadSessions() {
 	time.Sleep(moment) // all machines are back
 	s.inEvent(func(done func()) {
-		for _, name := range s.Services.Names() {
-			s.Machines.Streams.Host(name).Probe()
-		}
+		s.probeSessions()
 		done()
 	})
+}
+
+// probeSessions does that within an event of the world.
+func (s *system) probeSessions() {
+	for _, name := range s.Services.Names() {
+		s.Machines.Streams.Host(name).Probe()
+	}
 }
 
 // boots returns how often each node has started, or 0 if it is down.
@@ -100,6 +111,32 @@ func (s *system) boots() (boots []int) {
 
 // hasGoneDown reports whether a node has crashed or restarted since the client began.
 func (s *system) hasGoneDown() bool { return !slices.Equal(s.boots(), s.firstBoots) }
+
+// hasSurvivor reports whether some server under test still has the process with which it began.
+func (s *system) hasSurvivor() (has bool) {
+	boots := s.boots()
+	inSimulator(func() {
+		for i, n := range s.Sim.Nodes() {
+			has = has || s.isServer(n) && i < len(s.firstBoots) && boots[i] > 0 && boots[i] == s.firstBoots[i]
+		}
+	})
+	return has
+}
+
+// revision returns the fault.Schedule.Revision of the run.
+func (s *system) revision() int { return s.Programs.Revision() }
+
+// hasFault reports whether a fault has had an effect, apart from the hold of a race.
+func (s *system) hasFault() bool {
+	return s.hasFired(func(f fault.Fault, _ fault.Area) bool { return !s.isOverlap(f) })
+}
+
+// hasDefaultFileError returns [judge.History.HasFileError].
+func (s *system) hasDefaultFileError() bool {
+	return s.triesFileErrors && s.hasFired(func(f fault.Fault, _ fault.Area) bool {
+		return f.Kind == fault.FileError && !s.Plan.IsScripted(fault.FileError)
+	})
+}
 
 // hasFired reports whether a fault of some sort has had an effect.
 func (s *system) hasFired(isOfSort func(fault.Fault, fault.Area) bool) (fired bool) {
@@ -145,12 +182,11 @@ func (s *system) faultsAreOver() (over bool) {
 
 // circumstances says what the faults have done so far.
 func (s *system) circumstances() judge.Circumstances {
-	isFault := func(f fault.Fault, _ fault.Area) bool { return !s.isOverlap(f) }
 	interrupts := func(f fault.Fault, _ fault.Area) bool {
 		return !s.isOverlap(f) && (s.restsAt == 0 || s.Machines.Injector.FiredAt(f.ID) < s.restsAt)
 	}
 	return judge.Circumstances{
-		HadFault:       s.hasInterruptedJob || s.hasFired(isFault),
+		HadFault:       s.hasInterruptedJob || s.hasFault(),
 		WasInterrupted: s.hasInterruptedJob || s.hasFired(interrupts),
 		ClocksMoved:    s.hasFired(func(_ fault.Fault, area fault.Area) bool { return area == fault.AreaClock }),
 	}

@@ -52,7 +52,11 @@ func (l *learner) learnTraffic() error {
 			l.surveyReads(c, survey, i+1)
 		}
 		inSimulator(survey.End)
+		c.hasGivenUp = true // So the count has the handlers of lasting streams too.
+		l.heldAtRest = c.keptFor(moment)
 		l.afterRestart = observeRestart(c)
+		time.Sleep(time.Second)
+		l.heldAtRest = append(l.heldAtRest, c.keptFor(moment).Beyond(l.heldAtRest)...) // A start takes some connections for good.
 	})
 	for i := 0; survey != nil && i < len(l.reads); i++ {
 		l.reads[i].data = survey.Footprint(l.scenario.reads[i].name)
@@ -66,6 +70,9 @@ func (l *learner) surveyReads(c *client, survey *fault.Survey, steps int) {
 		if read := &l.reads[i]; read.richest == steps {
 			inSimulator(func() { survey.BeginStep(c.reads[i].name, true) })
 			read.usage = usageOf(c.system, func() { read.took = c.call(c.reads[i], c.session, 0).Took })
+			if c.reads[i].replica > 0 { // The read of the first replica gets the repeats and the faults.
+				read.usage = usage{}
+			}
 		}
 	}
 	inSimulator(func() { survey.BeginStep("", true) })
@@ -116,7 +123,7 @@ func observeRestart(c *client) *restartModel {
 		r, isBack = restartModel{stops: began - signaled, takes: c.system.now() - began}, true
 		for _, read := range c.reads {
 			got := c.call(read, c.session, 0)
-			isBack = isBack && !got.ShowsOutage() && got.Problem != judge.AnError
+			isBack = isBack && !got.ShowsOutage() && (got.Problem != judge.AnError || got.IsDeclined())
 			if c.model.isSignedOut(got) {
 				r.signedOut = append(r.signedOut, got)
 			}

@@ -79,7 +79,7 @@ func (c *transcribed) end(got *answer) {
 	}
 	c.exchange.Ended = artifact.Duration(c.of.sim.Now())
 	if c.exchange.Status == 0 { // it is a Go function, or it has got no response
-		c.receive(0, nil, got.body)
+		c.receive(0, nil, got.Body)
 		c.exchange.Error = strings.TrimSuffix(got.Problem+": "+got.Detail, ": ")
 	}
 }

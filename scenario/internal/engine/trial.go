@@ -16,15 +16,15 @@ import (
 type trial struct {
 	kind   *kind
 	name   string
-	key    uint64 // stays the same when other steps are added
-	steps  [2]int // of a pair; a trial of one step has it twice
-	before []int  // the steps that run first
+	key    uint64        // stays the same when other steps are added
+	sides  []judge.Actor // the two sides of a race, or the one actor of another trial; a step comes first
+	before []int         // the steps that run first
 
 	// Each kind sets some of these fields.
-	reads     [2]int // that race; a trial of one read has it twice
-	restarts  bool   // the servers restart before those reads
+	isCold    bool // the steps meet the process of the first start
+	restarts  bool // the servers restart before the race
 	load      loaded
-	firing    judge.Firing
+	wait      judge.Move    // leads up to the job
 	extraTime time.Duration // that it needs besides its steps
 
 	isUnlikely bool // its sides were not seen to touch the same data
@@ -43,8 +43,8 @@ func trialOfStep(m *model, step int, what string) *trial {
 	return &trial{
 		name:   m.scenario.steps[step].name,
 		key:    kernel.KeyOf(what + "\n" + m.scenario.steps[step].id),
-		steps:  [2]int{step, step},
-		before: judge.FirstSteps(step).Steps,
+		sides:  []judge.Actor{aStep(step)},
+		before: judge.FirstSteps(step).Steps(),
 	}
 }
 
@@ -66,14 +66,46 @@ func listTrials(m *model) (all []*trial) {
 	return all
 }
 
-func (t *trial) isDouble() bool { return t.steps[0] == t.steps[1] }
+func (t *trial) isDouble() bool { return len(t.sides) == 2 && t.sides[0] == t.sides[1] }
+
+// isPair reports whether two steps race.
+func (t *trial) isPair() bool { return len(t.sides) == 2 && t.sides[1].Role == judge.RoleStep }
+
+func (t *trial) has(role judge.Role) bool {
+	return slices.ContainsFunc(t.sides, func(a judge.Actor) bool { return a.Role == role })
+}
+
+// moveOf returns the move that stands for a side in a serial run.
+func (t *trial) moveOf(side int) judge.Move {
+	if t.isPair() {
+		return judge.Move{Actor: t.sides[side], IsRacing: true, Side: side}
+	}
+	return judge.Move{Actor: t.sides[side]}
+}
+
+// leadIn follows the steps before a trial, and returns what it has done.
+func (c *client) leadIn(t *trial) []judge.Move {
+	switch {
+	case t.has(judge.RoleJob):
+		c.approach(t.wait)
+		return []judge.Move{t.wait}
+	case t.restarts && c.restartWithoutRead():
+		c.system.hasInterruptedJob = c.model.restTime(t.sequence()) > 0
+		return []judge.Move{moveOf(judge.RoleRestart)}
+	}
+	return nil
+}
 
 // id is the trial's part in the names of runs.
 func (t *trial) id() string { return fmt.Sprintf("%08x", uint32(t.key)) }
 
 // sequence returns the sequence that sends some sides of a pair, one after the other.
 func (t *trial) sequence(sides ...int) judge.Sequence {
-	return judge.Sequence{Steps: t.before, Pair: t.steps, Sides: sides}
+	s := judge.InOrder(t.before...)
+	for _, side := range sides {
+		s = s.Then(t.moveOf(side))
+	}
+	return s
 }
 
 // attempt is a way to send the requests of a trial.
@@ -83,6 +115,7 @@ type attempt struct {
 	atOnce bool // the other side does not wait until the leader is held up
 
 	isLarge bool // it sends many more requests
+	isLong  bool // the hold outlasts the background work of the other side
 }
 
 func (t *trial) attempts() []attempt {
@@ -90,15 +123,17 @@ func (t *trial) attempts() []attempt {
 	if t.contest != nil {
 		all = append(all, t.contest.attempts()...)
 	}
-	return all
+	return append(all, attempt{trial: t, isLong: true}, attempt{trial: t, leader: 1, isLong: true})
 }
 
-// held returns the step that is held up, or both steps.
-func (a attempt) held() []int {
-	if a.atOnce && !a.isDouble() {
-		return a.steps[:]
+// held returns the step that is held up, or else the steps of the race.
+func (a attempt) held() (steps []int) {
+	for side, actor := range a.sides {
+		if actor.Role == judge.RoleStep && (side == a.leader || a.atOnce || !a.isPair()) {
+			steps = append(steps, actor.Index)
+		}
 	}
-	return []int{a.steps[a.leader]}
+	return slices.Compact(steps)
 }
 
 // choice returns the entry of a schedule that selects the attempt. Its value is 1, so shrinking keeps it as it is.
@@ -106,6 +141,9 @@ func (a attempt) choice() kernel.Choice {
 	c := kernel.Choice{Point: choice.Trial, Of: kernel.KeyOf(fmt.Sprint(a.key, a.leader, a.atOnce)), Value: 1}
 	if a.isLarge {
 		c.Of = kernel.KeyOf(fmt.Sprint(a.key, " large"))
+	}
+	if a.isLong {
+		c.Of = kernel.KeyOf(fmt.Sprint(a.key, a.leader, " long"))
 	}
 	if a.kind.overlaps {
 		c.Point = choice.Race
@@ -139,10 +177,14 @@ type plannedRun struct {
 	run.Overtaking
 	schedule *fault.Schedule
 	suspect  string // stands for the code that is held up; may be empty
+	step     string // the name of the step that a fault strikes; empty if the trial has that name
 	stack    uint64 // stands for the line of a stall, with its callers; 0 without a stall
 }
 
 func (a attempt) plan(isLikely bool, stalls ...kernel.Choice) plannedRun {
+	if a.isCold {
+		stalls = append(stalls, coldStart)
+	}
 	return plannedRun{
 		Overtaking: run.Overtaking{Leader: a.leader, AtOnce: a.atOnce, IsLikely: isLikely},
 		schedule:   &fault.Schedule{Seed: variation{}.seed(), Choices: append(stalls, a.choice())},
@@ -154,6 +196,9 @@ func oneRun(_ *runner, t *trial) []plannedRun { return []plannedRun{attempt{tria
 // runsOf returns the runs of a trial. There are none if the steps before it fail.
 func (r *runner) runsOf(t *trial) []plannedRun {
 	if t.runs == nil {
+		if t.kind.place != nil {
+			t.kind.place(r, t)
+		}
 		t.runs = append([]plannedRun{}, t.kind.runs(r, t)...)
 	}
 	return t.runs

@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -27,15 +26,14 @@ func newUpgrader(c *client, u *upgrade) *upgrader {
 }
 
 // sendUpgrade sends some steps to the old release and the other steps to the working tree, and has that judged.
-func sendUpgrade(c *checker, plan *upgrade) {
-	u := newUpgrader(c.client, plan)
-	u.limitOf = c.limitOf
+func sendUpgrade(p *player, plan *upgrade) {
+	u := newUpgrader(p.client, plan)
+	u.limitOf = p.limitOf
 	var quick, thorough *judge.Releases
-	inSimulator(func() { quick, thorough = plan.from.quickReferences(c.model, plan), plan.from.thorough[plan.key()] })
+	inSimulator(func() { quick, thorough = plan.from.quickReferences(p.model, plan), plan.from.thorough[plan.key()] })
 	decide := func(s *judge.Spec) judge.Verdict { return judge.Upgraded(s, &u.record, quick, thorough) }
 	if got := u.sendFirstSteps(); got != nil { // a schedule can leave out a step that a later step needs
-		text := fmt.Sprintf("an upgrade was not tried, because %s gets %s from %s", got.Request, got.Problem, plan.from.Name)
-		c.consult(func(*judge.Spec) judge.Verdict { return judge.Verdict{Warnings: []string{text}} })
+		p.remark(judge.Warning, "an upgrade was not tried, because %s gets %s from %s", got.Request, got.Problem, plan.from.Name)
 		return
 	}
 	u.stop()
@@ -43,18 +41,18 @@ func sendUpgrade(c *checker, plan *upgrade) {
 		u.readAfterStart()
 	}
 	if u.record.Outage == nil {
-		u.awaitMigration(c, decide)
+		u.awaitMigration(p, decide)
 	}
-	if !c.consult(decide).Passes() {
+	if !p.consult(decide).Passes() {
 		return
 	}
 	for _, step := range u.otherSteps() {
-		if !u.sendOther(step) && !c.consult(decide).Passes() {
+		if !u.sendOther(step) && !p.consult(decide).Passes() {
 			return
 		}
 	}
 	u.readAtEnd()
-	c.consult(decide)
+	p.addRemarks(p.consult(decide))
 }
 
 // playReference sends the same requests to one release, which only restarts.
@@ -170,6 +168,7 @@ func (u *upgrader) awaitSlowStart() (isReady bool) {
 	s := u.system
 	within := forAsLongAs(s.Startup.Within)
 	if s.hasFired(anyFault) {
+		s.endDeadSessions()
 		within = u.limitOf(max(u.model.leaseTime(), within.length))
 	}
 	s.poll(within, func() bool {
@@ -186,9 +185,9 @@ func (u *upgrader) readAfterStart() {
 
 // awaitMigration reads until the state is right, because a migration may go on in the background. If that never
 // happens, the record keeps its first reading.
-func (u *upgrader) awaitMigration(c *checker, decide func(*judge.Spec) judge.Verdict) {
+func (u *upgrader) awaitMigration(p *player, decide func(*judge.Spec) judge.Verdict) {
 	failure := func() (f *judge.Failure) {
-		inSimulator(func() { f = decide(c.spec).Failure })
+		inSimulator(func() { f = decide(p.spec).Failure })
 		return f
 	}
 	first, wrong, patience := u.record.After, failure(), judge.Covered
@@ -212,7 +211,7 @@ func (u *upgrader) awaitMigration(c *checker, decide func(*judge.Spec) judge.Ver
 // otherSteps returns the steps that follow the upgrade.
 func (u *upgrader) otherSteps() []int {
 	isSent := func(step int) bool { return slices.Contains(u.before, step) }
-	return slices.DeleteFunc(judge.FirstSteps(len(u.steps)).Steps, isSent)
+	return slices.DeleteFunc(judge.FirstSteps(len(u.steps)).Steps(), isSent)
 }
 
 // sendOther sends such a step, and reports whether it has ended as listed.

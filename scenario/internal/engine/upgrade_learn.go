@@ -74,7 +74,7 @@ func (r *runner) oldReleaseOf(revision string) (*oldRelease, error) {
 	}
 	o := &oldRelease{
 		Release:       release,
-		accepted:      judge.FirstSteps(len(r.model.steps)).Steps,
+		accepted:      judge.FirstSteps(len(r.model.steps)).Steps(),
 		thorough:      map[string]*judge.Releases{},
 		interruptions: map[string][]plannedRun{},
 		failures:      map[string]*kernel.Failure{},
@@ -165,7 +165,7 @@ func (o *oldRelease) learnReads(s *Scenario, p *oldRun) {
 	touched := p.survey.Footprint(ofReads)
 	o.readsChangeData, o.quick.Old = touched.Conflicts(touched), &judge.Upgrade{Earlier: p.readings}
 	for i, read := range s.reads {
-		if !slices.ContainsFunc(p.readings, func(r *judge.Reading) bool { return r.Answers[i].OK() }) {
+		if read.replica == 0 && !slices.ContainsFunc(p.readings, func(r *judge.Reading) bool { return r.Answers[i].OK() }) {
 			o.lackingReads = append(o.lackingReads, read.name)
 			o.refusals = append(o.refusals, read.name+" gets "+p.readings[len(p.readings)-1].Answers[i].String())
 		}

@@ -73,17 +73,17 @@ func (r *runner) upgradeIn(s *fault.Schedule) (_ *upgrade, err error) {
 var errChangedStep = errors.New("scenario: the schedule is for certain steps, and the request or the name of one has changed")
 
 // prepareUpgrade is [runner.prepare] for an upgrade.
-func (r *runner) prepareUpgrade(c *checker, u *upgrade) (play func()) {
-	m, plan := r.model, c.system.Plan
+func (r *runner) prepareUpgrade(p *player, u *upgrade) (play func()) {
+	m, plan := r.model, p.system.Plan
 	for _, made := range plan.Replay.Choices {
 		if choice.OfUpgrade(made) {
-			c.system.Sim.ChoicePoint(made.Point).SettleOf(0, made.Of, 1)
+			p.system.Sim.ChoicePoint(made.Point).SettleOf(0, made.Of, 1)
 		}
 	}
 	plan.SetLengths(m.lengthOf(judge.FirstSteps(len(m.steps)))+downtime+m.settle, m.settle)
-	c.upgrade = u
-	c.system.Sim.OnCall(func(kernel.Site) {}) // only a run that watches calls learns of failed statements
-	return func() { sendUpgrade(c, u) }
+	p.upgrade = u
+	p.system.Sim.OnCall(func(kernel.Site) {}) // only a run that watches calls learns of failed statements
+	return func() { sendUpgrade(p, u) }
 }
 
 // upgrades returns a trial for each number of steps that the old release can get.
@@ -165,7 +165,9 @@ func (r *runner) interruptionsOf(plan *upgrade) (runs []plannedRun) {
 		}
 		u.stop()
 		s := c.system
-		inSimulator(func() { survey = s.Machines.Injector.Survey(s.Plan.Rules().ForPrograms(), s.Services.Reliable(), nil) })
+		inSimulator(func() {
+			survey = s.Machines.Injector.Survey(s.Plan.Rules().ForPrograms().Without(s.Plan.SparedAtStart...), s.Services.Reliable(), nil)
+		})
 		began = s.now()
 		u.start(true)
 		ended = s.now()

@@ -2,7 +2,6 @@ package engine
 
 import (
 	"fmt"
-	"net/http"
 	"slices"
 	"time"
 
@@ -46,10 +45,12 @@ func (w *watch) follow(c *client, within limit) {
 		pause := min(after, within.length-after)
 		time.Sleep(pause)
 		after += pause
+		idleUntil := c.system.Sim.Event()
 		got := c.read()
+		firstEvent += c.system.Sim.Event() - idleUntil // Our own reads do not make a service busy.
 		if refused := newRefusal(w.Readings[0], got); refused != nil {
 			w.cut = fmt.Sprintf("%s then gets %s", refused.Request, refused.Problem)
-			w.hasLostAccess = refused.Status < http.StatusInternalServerError
+			w.hasLostAccess = !refused.IsServerFailure()
 			return
 		}
 		w.Readings, w.waits = append(w.Readings, got), append(w.waits, after)
@@ -61,8 +62,8 @@ func (w *watch) follow(c *client, within limit) {
 // an answer is no refusal.
 func newRefusal(first, later *judge.Reading) *judge.Answer {
 	for i, got := range later.Answers {
-		isGone := got.Status == http.StatusNotFound || got.Status == http.StatusGone || got.Problem == judge.AnError
-		if !got.OK() && !isGone && got.Problem != judge.NoAnswer && got.Problem != first.Answers[i].Problem {
+		isGone := got.Reason == judge.NotFound || got.Outcome == judge.Unknown && got.Problem == judge.AnError
+		if !got.OK() && !isGone && !got.IsMissing() && !got.EndsLike(first.Answers[i]) {
 			return got
 		}
 	}
@@ -99,7 +100,7 @@ func (r *runner) watchSteps() (watches []*watch) {
 	for n := 0; n <= len(m.steps) && m.failure == nil; n++ {
 		w := &watch{}
 		w.Failure = describeFailure(r.observe(variation{}, func(c *client) { w.play(c, n, m.watchLimit(n)) }))
-		works := func() *judge.Failure { return judge.Works(&m.spec, judge.FirstSteps(n), &w.Sample).Failure }
+		works := func() *judge.Failure { return w.Check(&m.spec, judge.FirstSteps(n)) }
 		if works() != nil && n > 0 && w.reread != nil {
 			m.steps[n-1].failsLate = true
 			w.Readings, w.Failure, w.cut = w.Readings[:1], "", "a longer run fails"
@@ -189,19 +190,17 @@ func failedWatches(m *model) (trials []*trial) {
 	first := slices.IndexFunc(m.steps, func(s stepModel) bool { return s.failsLate })
 	for i := range m.steps {
 		t := trialOfStep(m, i, "watch")
-		t.isCovered = i != first
+		t.isCovered, t.before = i != first, nil // The watch sends all its steps.
 		trials = append(trials, t)
 	}
 	return trials
 }
 
-func sendAndWatch(c *checker, _ attempt, ends []judge.Sequence) {
-	w, steps := &watch{}, len(ends[0].Steps)
-	w.play(c.client, steps, c.model.watchLimit(steps))
-	c.consult(func(s *judge.Spec) judge.Verdict { return judge.Works(s, ends[0], &w.Sample) })
-	if m := c.model; steps == len(m.steps) && m.unreadEnd != nil && w.cut == "" {
-		c.consult(func(s *judge.Spec) judge.Verdict {
-			return judge.FreshAfterJob(s, ends[0], w.Readings[0], w.last, m.unreadEnd, m.states)
-		})
+func sendAndWatch(p *player, a attempt) {
+	m, w, steps := p.model, &watch{}, a.sides[0].Index+1
+	w.play(p.client, steps, m.watchLimit(steps))
+	p.report(w.Check(p.spec, judge.FirstSteps(steps)))
+	if steps == len(m.steps) && m.unreadEnd != nil && w.cut == "" {
+		p.record.Add(&judge.Op{Move: moveOf(judge.RoleCache), Cache: m.readsDuringJobs(w)})
 	}
 }

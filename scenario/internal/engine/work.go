@@ -35,12 +35,12 @@ func (s *system) weight() int {
 
 // addWork completes the work of the run that has just ended.
 func (r *runner) addWork(c run.Config, x *run.Result) {
-	if x.System == nil || r.checker == nil {
+	if x.System == nil || r.player == nil {
 		return
 	}
-	inGo := x.Work() - r.checker.system.Services.Work()
+	inGo := x.Work() - r.player.system.Services.Work()
 	x.System.ProgramWork += time.Duration(max(r.model.weight-1, 0)) * inGo
-	x.System.ProgramWork += time.Duration(r.checker.compared) * comparisonWork
+	x.System.ProgramWork += time.Duration(r.player.compared) * comparisonWork
 	switch {
 	case r.variation == nil && x.Failure != nil:
 		// A replay looks for its cause. The charge is flat, because the number of replays depends on earlier findings.

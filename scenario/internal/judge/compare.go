@@ -14,18 +14,8 @@ const none = -1
 // readings are compared without what keeps changing by itself.
 const Covered = 90 * time.Second
 
-// Fits asks whether a reading shows the end of one of the sequences.
-func Fits(s *Spec, got *Reading, depth Depth, ends ...Sequence) Verdict {
-	return ask(s, func(j *judge) bool { return j.firstFit(got, ends, depth) != none })
-}
-
-// DiffersOnlyIn asks whether a reading shows the end of one of the sequences, except for some fields.
-func DiffersOnlyIn(s *Spec, got *Reading, fields []state.Field, ends ...Sequence) Verdict {
-	isOther := func(d state.Difference) bool { return !slices.ContainsFunc(fields, d.Field.Overlaps) }
-	return ask(s, func(j *judge) bool {
-		return slices.ContainsFunc(ends, func(end Sequence) bool { return !slices.ContainsFunc(j.diff(got, end), isOther) })
-	})
-}
+// Fits reports whether a reading shows the end of a sequence whose quick reference is known.
+func Fits(s *Spec, got *Reading, end Sequence) bool { return newJudge(s, nil).fits(got, end, Quick) }
 
 func (j *judge) firstFit(got *Reading, ends []Sequence, depth Depth) int {
 	return slices.IndexFunc(ends, func(end Sequence) bool { return j.fits(got, end, depth) })
@@ -33,15 +23,10 @@ func (j *judge) firstFit(got *Reading, ends []Sequence, depth Depth) int {
 
 // find returns the index of the sequence whose end a reading shows, or none.
 func (j *judge) find(got *Reading, ends ...Sequence) int {
-	found := j.firstFit(got, ends, Quick)
-	if found != none {
+	if found := j.firstFit(got, ends, Quick); found != none {
 		return found
 	}
-	found = j.firstFit(got, ends, Thorough) // the runs of a quick reference may have agreed by chance
-	if found != none {
-		j.noteExcuse(got, ends[found])
-	}
-	return found
+	return j.firstFit(got, ends, Thorough) // The runs of a quick reference may have agreed by chance.
 }
 
 // noteExcuse says that only the further runs of a thorough reference make a state right.
@@ -50,16 +35,26 @@ func (j *judge) noteExcuse(got *Reading, end Sequence) {
 	switch {
 	case len(excused) == 0, slices.ContainsFunc(ref.stages, func(s stage) bool { return j.hasFailedAt(got, ref, s) }):
 	case slices.ContainsFunc(ref.stages, func(s stage) bool { return !s.isHurried && j.fitsStage(got, ref, s) }):
-		j.note("%v was not always compared, because it can vary without faults", excused[0].Field)
+		j.tolerate(variesWithoutFaults, excused[0].Field)
 	default:
-		j.warn("%v differs if a step overtakes the background work of an earlier step; "+
-			"that counts as right, because the steps came one at a time", excused[0].Field)
+		j.tolerate(overtakesBackgroundWork, excused[0].Field)
 	}
+}
+
+// comparison names the comparison of a reading with a reference.
+type comparison struct {
+	got  *Reading
+	want *Reference
 }
 
 func (j *judge) fits(got *Reading, end Sequence, depth Depth) bool {
 	ref := j.reference(end, depth)
-	return len(ref.stages) == 0 || slices.ContainsFunc(ref.stages, func(s stage) bool { return j.fitsStage(got, ref, s) })
+	fits, isKnown := j.history.fits[comparison{got, ref}]
+	if !isKnown {
+		fits = len(ref.stages) == 0 || slices.ContainsFunc(ref.stages, func(s stage) bool { return j.fitsStage(got, ref, s) })
+		j.history.fits[comparison{got, ref}] = fits
+	}
+	return fits
 }
 
 func (j *judge) fitsStage(got *Reading, ref *Reference, s stage) bool {
@@ -111,7 +106,7 @@ func (j *judge) onlyTimeHasPassed(got *Reading, ref *Reference, s stage) bool {
 func (j *judge) maskFor(got *Reading, ref *Reference) *state.Mask {
 	isDown := func(field string) bool { // an accepted answer does not excuse an outage of its read
 		return slices.ContainsFunc(got.Answers, func(a *Answer) bool {
-			return a.isServerFailure() && field == state.Field{Read: a.Request}.String()
+			return a.IsServerFailure() && field == state.Field{Read: a.Request}.String()
 		})
 	}
 	t := state.Tolerance{Fields: slices.DeleteFunc(slices.Clone(j.Accepted), isDown)}
@@ -121,14 +116,18 @@ func (j *judge) maskFor(got *Reading, ref *Reference) *state.Mask {
 	if got.WasInterrupted {
 		t.Repeats = j.AtLeastOnce
 	}
-	isUp := !slices.ContainsFunc(got.Answers, (*Answer).isServerFailure) // a field can be a whole answer
+	isUp := !slices.ContainsFunc(got.Answers, (*Answer).IsServerFailure) // a field can be a whole answer
 	if isUp && got.WasReadEarlier {
 		t.Fields = slices.Concat(t.Fields, j.Stale)
 	}
+	mask := ref.mask
 	if got.Age > Covered {
-		return ref.agedMask().Tolerating(t)
+		mask = ref.agedMask()
 	}
-	return ref.mask.Tolerating(t)
+	if j.SameDay.covers(got) {
+		mask = mask.Comparing(ref.dated)
+	}
+	return mask.Tolerating(t)
 }
 
 // nearest returns how a reading differs from the most similar stage that is due.
@@ -170,4 +169,11 @@ func (j *judge) needsAllowedValue(got *Reading, end Sequence) bool {
 		return false
 	}
 	return !j.fits(got.withoutFault(), end, Quick)
+}
+
+// overlapping returns the differences in fields that also have other differences.
+func overlapping(differences, others []state.Difference) []state.Difference {
+	return slices.DeleteFunc(slices.Clone(differences), func(d state.Difference) bool {
+		return !slices.ContainsFunc(fieldsOf(others), d.Field.Overlaps)
+	})
 }

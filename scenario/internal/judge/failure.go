@@ -17,19 +17,20 @@ type Promise string
 
 // The promises of a step or a pair.
 const (
-	IsKept         Promise = "is kept"
-	IsWhole        Promise = "is whole"
-	CanBeRepeated  Promise = "can be repeated"
-	IsSafeToRepeat Promise = "is safe to repeat"
-	SucceedsOnce   Promise = "succeeds only once"
-	ClearsCaches   Promise = "leaves no stale cache"
-	IsRefused      Promise = "is refused"
-	GetNoError     Promise = "get no server error"
-	AreSerial      Promise = "are serial"
-	IsIsolated     Promise = "is isolated"
-	AreIndependent Promise = "are independent"
-	LeavesNoTrace  Promise = "leaves no wrong state"
-	GivesBack      Promise = "releases what it takes"
+	IsKept             Promise = "is kept"
+	IsWhole            Promise = "is whole"
+	CanBeRepeated      Promise = "can be repeated"
+	IsSafeToRepeat     Promise = "is safe to repeat"
+	SucceedsOnce       Promise = "succeeds only once"
+	ClearsCaches       Promise = "leaves no stale cache"
+	IsRefused          Promise = "is refused"
+	GetNoError         Promise = "get no server error"
+	AreSerial          Promise = "are serial"
+	GetSerialResponses Promise = "get the responses of a serial run"
+	IsIsolated         Promise = "is isolated"
+	AreIndependent     Promise = "are independent"
+	LeavesNoTrace      Promise = "leaves no wrong state"
+	GivesBack          Promise = "releases what it takes"
 )
 
 // The promises of the whole service.
@@ -56,7 +57,7 @@ type Failure struct {
 	Outage string        // where requests wait, or how they fail; may be empty
 
 	IsPartlyLost bool     // the step has succeeded, and has only some of its effects
-	OtherJobs    []string // see [JobRace.OtherJobs]
+	OtherJobs    []string // see [JobRun.Others]
 
 	// Deviations says how the fields are wrong. It lacks the fields that were not compared.
 	Deviations []kernel.Deviation
@@ -98,7 +99,7 @@ func (f *Failure) about(got *Reading, wrong []state.Difference) *Failure {
 		if f.formerField == "" && d.Field == f.Fields[0] {
 			f.formerField = d.FormerField()
 		}
-		read := slices.IndexFunc(got.Answers, func(a *Answer) bool { return a.Request == d.Field.Read })
+		read := slices.IndexFunc(got.Answers, func(a *Answer) bool { return a.Request == d.Field.Read && !a.OK() })
 		if d.IsOutage() && f.Outage == "" && read >= 0 {
 			f.Outage = outageOf(got.Answers[read])
 		}
@@ -177,7 +178,7 @@ func excuse(got *Reading, differences []state.Difference) string {
 		_, notANumber := strconv.ParseFloat(value, 64)
 		switch {
 		case got.WasInterrupted && d.IsRepeat():
-			lines = append(lines, fmt.Sprintf("\nif a fault may repeat such an item, add s.AtLeastOnce(%q)", d.Field.Read))
+			lines = append(lines, fmt.Sprintf("\nif a fault may repeat such an item, add s.AtLeastOnce(%q)", d.Field.List()))
 		case got.HadFault && isScalar && notANumber != nil && d.Field.Name() != "":
 			lines = append(lines, fmt.Sprintf("\nif a fault may leave this value, add s.Allow(%q, %q)", d.Field.Name(), value))
 		default:

@@ -1,15 +1,25 @@
-// Package judge decides whether a service has kept the promises of a scenario.
+// Package judge decides whether a run of a scenario is right.
 //
-// A client sends requests, and records what it sees. Each judge is a pure function of such a record and a [Spec], which
-// holds the results of runs without faults. A judge sends nothing and reads no clock.
+// The client records all operations of a run in a [History]. [Check] judges it by three rules:
+//
+//  1. Some serial run explains all that the client has seen (check.go and linearize.go).
+//  2. Everything ends, and the service recovers without help (liveness.go).
+//  3. What a request has taken comes back (resources.go).
+//
+// Rule 1 is linearizability with the service as its own model, as in Line-Up (Burckhardt, Dern,
+// Musuvathi and Tan, PLDI 2010). A [Reference] holds the results of one serial run, and the [Spec]
+// holds the references that are known. If Check needs another reference, its verdict names it.
+//
+// Correct services deviate from the rules in known ways, and tolerance.go lists them all. An upgrade
+// has two models, the old release and a fresh install, so [Upgraded] compares it with both.
+//
+// The package is pure: it sends nothing and reads no clock.
 package judge
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
-	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/scenario/internal/state"
 )
 
@@ -22,8 +32,24 @@ type Spec struct {
 	Allowed     []state.AllowedValue // after a fault
 	Ignored     []string             // the names of fields
 	Aging       []state.Change       // examples of what keeps changing by itself, such as "5 minutes ago"
-	Stale       []string             // the fields in a cache that is never cleared, which [Fresh] reports
+	Stale       []string             // the fields in a cache that is never cleared, which a run with early reads reports
 	Accepted    []string             // the fields whose failures the user has accepted
+
+	// Generated has the fields that steps fill with values that differ between runs, and that then stay as they are.
+	Generated []state.Field
+	// Local has the fields that each replica keeps for itself, such as a count of requests.
+	Local []state.Field
+	// Dated has the fields that vary only with the date. They are compared within SameDay.
+	Dated   []state.Field
+	SameDay Period
+}
+
+// Period is a span of wall-clock time.
+type Period struct{ From, To time.Time }
+
+// covers reports whether the run of a reading has been within the period so far.
+func (p Period) covers(got *Reading) bool {
+	return !got.ClocksMoved && !got.State.Began.Before(p.From) && got.State.At.Before(p.To)
 }
 
 // Step is what the judges know of a step.
@@ -33,6 +59,8 @@ type Step struct {
 	IsIdempotent bool
 	IsOnce       bool
 	IsRefused    bool // in the listed order
+	Prepares     bool
+	Supplies     bool // its response has saved values or cookies
 	Saves        []Save
 	Effects      []state.Field  // the fields that it changes
 	Stages       []*state.State // that reads have shown during its background work
@@ -44,7 +72,7 @@ type Save struct{ Name, From string }
 // EndsAsListed reports whether the step has got the answer that it should get in the listed order.
 func (s *Step) EndsAsListed(got *Answer) bool {
 	if s.IsRefused {
-		return got.Problem == AnError || got.Status/100 == 4
+		return got.Problem == AnError || got.IsDeclined()
 	}
 	return got.OK()
 }
@@ -59,16 +87,15 @@ type Verdict struct {
 	// Failure is nil if the record keeps all promises.
 	Failure *Failure
 
-	Notes    []string
-	Warnings []string
+	Remarks  []Remark
 	Used     []string // the keys of the references that the verdict relies on
 	Compared int      // the total size of the states that were compared
 
-	// Holds is the answer to a question such as [Fits].
+	// Holds is the answer to a question such as [Explains].
 	Holds bool
 	// End is the sequence like which the run has ended.
 	End Sequence
-	// IsEndUnknown says that there is no such sequence, so nothing more can be checked.
+	// IsEndUnknown says that there is no such sequence, so no further state can be checked.
 	IsEndUnknown bool
 	// RestsAfter is how long the state keeps changing after that sequence. It is 0 without a slow job or an expiry.
 	RestsAfter time.Duration
@@ -85,30 +112,40 @@ func (v Verdict) Passes() bool { return v.Missing == nil && v.Failure == nil }
 // failed. Every state fits such a reference, so no caller has to check.
 type judge struct {
 	*Spec
+	history *History
 	verdict Verdict
 }
 
-// decide returns the verdict of a rule.
-func decide(s *Spec, rule func(*judge) *Failure) Verdict {
-	j := &judge{Spec: s}
-	if failure := rule(j); j.verdict.Passes() {
+// newJudge returns the judge of a history, which may be nil.
+func newJudge(s *Spec, h *History) *judge {
+	if h == nil {
+		h = &History{}
+	}
+	if h.fits == nil {
+		h.fits = map[comparison]bool{}
+	}
+	return &judge{Spec: s, history: h}
+}
+
+// conclude returns the verdict. failure may be nil.
+func (j *judge) conclude(failure *Failure) Verdict {
+	if j.verdict.Passes() {
 		j.verdict.Failure = failure
 	}
 	return j.verdict
 }
 
-// ask returns the verdict for a question.
-func ask(s *Spec, question func(*judge) bool) Verdict {
-	j := &judge{Spec: s}
-	holds := question(j)
-	j.verdict.Holds = holds
-	return j.verdict
+// decide returns the verdict of a rule that needs no history.
+func decide(s *Spec, rule func(*judge) *Failure) Verdict {
+	j := newJudge(s, nil)
+	return j.conclude(rule(j))
 }
 
 // reference returns how a sequence ends without faults. The result has no stages if that is not known.
 func (j *judge) reference(of Sequence, depth Depth) *Reference {
 	need := Need{of, depth}
-	ref := j.References[need.Key()]
+	key := need.Key()
+	ref := j.References[key]
 	switch {
 	case !j.verdict.Passes():
 	case ref == nil:
@@ -116,22 +153,13 @@ func (j *judge) reference(of Sequence, depth Depth) *Reference {
 	case ref.Failure != nil:
 		j.verdict.Failure = ref.Failure
 	default:
-		j.verdict.Used = append(j.verdict.Used, need.Key())
+		if !slices.Contains(j.verdict.Used, key) {
+			j.verdict.Used = append(j.verdict.Used, key)
+		}
 		return ref
 	}
 	return &Reference{}
 }
-
-func (j *judge) note(format string, args ...any) {
-	j.verdict.Notes = append(j.verdict.Notes, fmt.Sprintf(format, args...))
-}
-
-func (j *judge) warn(format string, args ...any) {
-	j.verdict.Warnings = append(j.verdict.Warnings, artifact.Visible(fmt.Sprintf(format, args...)))
-}
-
-// endLike records the sequence like which the run has ended.
-func (j *judge) endLike(end Sequence) { j.verdict.End = end }
 
 // expectLateChanges records whether a right state has yet to reach the last stage of its reference.
 func (j *judge) expectLateChanges(got *Reading, end Sequence) {
@@ -140,13 +168,4 @@ func (j *judge) expectLateChanges(got *Reading, end Sequence) {
 	ref := j.reference(end, Quick)
 	j.verdict.RestsAfter = ref.RestsAfter
 	j.verdict.IsAtWork = ref.HasSlowJob && !got.IsFinal && !j.fits(&final, end, Quick)
-	if !ref.HasSlowJob {
-		return
-	}
-	// A worker may run at each start. But a restart may also have lost a deadline.
-	i := slices.IndexFunc(ref.stages, func(s stage) bool { return j.fitsStage(got, ref, s) })
-	if i >= 0 && got.Age < ref.stages[i].usualAge/2 {
-		j.warn("%v can change much earlier than without faults and restarts; that is right for a job, and wrong for a deadline",
-			ref.stages[i].changed)
-	}
 }

@@ -40,18 +40,19 @@ type Reference struct {
 	// Failure says what is wrong with a reference run itself. The other fields then mean nothing.
 	Failure *Failure
 
-	Sides         [2]string     // the problems of the pair; empty for a side that succeeds
-	IsUnreachable bool          // a step before the pair fails
-	RestsAfter    time.Duration // see [Verdict.RestsAfter]
-	HasSlowJob    bool          // some of those late changes are no expiry
+	RestsAfter time.Duration // see [Verdict.RestsAfter]
+	HasSlowJob bool          // some of those late changes are no expiry
 
 	mask        *state.Mask
 	aged        *state.Mask // nil until it is needed
 	aging       []state.Change
 	stages      []stage
-	lastProblem string       // of the last step; empty if it succeeds
-	failsIfLate bool         // the last step has a deadline
-	pairAnswers [][2]*Answer // of each sample, by side
+	failsIfLate bool          // the last step has a deadline
+	dated       []state.Field // see [Spec.Dated]
+
+	// These fields have an element for each run.
+	answers [][]*Answer
+	ends    []*state.State
 }
 
 // stage is a state that a reference run has shown.
@@ -71,13 +72,15 @@ type stage struct {
 // earlier has the states to which an expiry can return. The reference learns in a copy of the mask.
 func NewReference(s *Spec, of Sequence, mask *state.Mask, earlier []*state.State, samples []*Sample) *Reference {
 	for _, sample := range samples {
-		if failure := Works(s, of, sample).Failure; failure != nil {
+		if failure := sample.Check(s, of); failure != nil {
 			return &Reference{Failure: failure}
 		}
 	}
 	first := samples[0]
-	ref := &Reference{mask: mask.Clone(), aging: s.Aging}
-	ref.takeAnswers(s, first, of)
+	ref := &Reference{mask: mask.Clone(), aging: s.Aging, dated: s.Dated}
+	for _, sample := range samples {
+		ref.answers, ref.ends = append(ref.answers, sample.Answers), append(ref.ends, sample.Readings[0].State)
+	}
 	alike := []*Sample{first}
 	for _, sample := range samples[1:] {
 		if !sample.answersLike(first) {
@@ -88,26 +91,30 @@ func NewReference(s *Spec, of Sequence, mask *state.Mask, earlier []*state.State
 		if sample.Pace == Usual { // at another pace, the steps may end in another state that is right too
 			LearnVariation(ref.mask, sample, first)
 		}
+		if got := sample.Readings[0]; sample.Pace == Usual && s.SameDay.covers(got) {
+			ref.dated = ref.mask.SteadyAmong(ref.dated, got.State, first.Readings[0].State)
+		}
 	}
 	for _, sample := range alike {
 		ref.addStages(sample, first.Readings[0], earlier)
-		if len(of.Sides) == 2 {
-			sent := sample.Answers[len(of.Steps):]
-			ref.pairAnswers = append(ref.pairAnswers, [2]*Answer{sent[of.Sides[0]], sent[of.Sides[1]]})
-		}
 	}
 	return ref
 }
 
-func (r *Reference) takeAnswers(s *Spec, sample *Sample, of Sequence) {
-	for n, got := range sample.Answers {
-		r.lastProblem = got.Problem
-		if n >= len(of.Steps) {
-			r.Sides[of.Sides[n-len(of.Steps)]] = got.Problem
-		} else if !s.Steps[of.Steps[n]].EndsAsListed(got) {
-			r.IsUnreachable = true
-		}
+// Answers returns the responses to the steps of the sequence. It returns nil if the reference has failed.
+func (r *Reference) Answers() []*Answer {
+	if len(r.answers) == 0 {
+		return nil
 	}
+	return r.answers[0]
+}
+
+// LastAnswer returns the last of those responses, or nil.
+func (r *Reference) LastAnswer() *Answer {
+	if all := r.Answers(); len(all) > 0 {
+		return all[len(all)-1]
+	}
+	return nil
 }
 
 // LearnVariation lets a mask learn what varies between two runs of one sequence. It passes over the readings at which
@@ -174,7 +181,11 @@ func (r *Reference) addStages(sample *Sample, usual *Reading, earlier []*state.S
 				r.HasSlowJob = r.HasSlowJob || !isExpiry
 			}
 		}
-		current.state = reading.State
+		if current.state == nil {
+			current.state = reading.State
+		} else {
+			current.state = reading.State.WithTimesOf(current.state)
+		}
 		current.isFinal = reading == sample.last() || r.agedMask().Matches(reading.State, sample.last().State)
 		r.stages = append(r.stages, current)
 		previous = reading
@@ -237,29 +248,26 @@ func (r *Reference) skips(read int) bool {
 	return len(r.stages) > 0 && r.stages[0].state.Answers[read].Skipped
 }
 
-// Works judges a run without faults by itself. Such a run must not fail, and each request must get an answer.
-func Works(s *Spec, of Sequence, sample *Sample) Verdict {
-	return decide(s, func(*judge) *Failure {
-		answers := slices.Clone(sample.Answers)
-		for _, reading := range sample.Readings {
-			answers = append(answers, reading.Answers...)
+// Check returns a failure if the run cannot serve as a reference, because it has failed or has hung.
+func (s *Sample) Check(spec *Spec, of Sequence) *Failure {
+	var reads []*Answer
+	for _, reading := range s.Readings {
+		reads = append(reads, reading.Answers...)
+	}
+	context := "the steps were sent one at a time: " + spec.describe(of)
+	if got := first(slices.Concat(s.Answers, reads), (*Answer).IsMissing); got != nil {
+		return unanswered(got, context)
+	}
+	for _, got := range s.Repeats {
+		if got.IsMissing() || got.hasHung() && !slices.ContainsFunc(s.Answers, (*Answer).hasHung) {
+			return unanswered(got, context+", and then the refused step again")
 		}
-		context := "the steps were sent one at a time: " + s.describe(of)
-		if got := firstUnanswered(answers); got != nil {
-			return unanswered(got, context)
-		}
-		for _, got := range sample.Repeats {
-			if got.Problem == NoAnswer || got.isTimeout() && !slices.ContainsFunc(sample.Answers, (*Answer).isTimeout) {
-				return unanswered(got, context+", and then the refused step again")
-			}
-		}
-		reads := answers[len(sample.Answers):]
-		if i := slices.IndexFunc(reads, (*Answer).isTimeout); i >= 0 {
-			return unanswered(reads[i], context)
-		}
-		if sample.Failure != "" {
-			return FailedReference("its steps are: " + s.describe(of) + "\n" + sample.Failure)
-		}
-		return nil
-	})
+	}
+	if got := first(reads, (*Answer).hasHung); got != nil {
+		return unanswered(got, context)
+	}
+	if s.Failure != "" {
+		return FailedReference("its steps are: " + spec.describe(of) + "\n" + s.Failure)
+	}
+	return nil
 }

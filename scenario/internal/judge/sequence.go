@@ -3,52 +3,80 @@ package judge
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
+	"time"
 )
 
-// Sequence is some steps, sent one at a time. It names each step by its index.
-type Sequence struct {
-	Steps []int
-	// Pair follows those steps. Neither side of the pair gets the values that the other side saves.
-	Pair [2]int
-	// Sides has the sides of the pair that are sent, in their order. It is empty if there is no pair.
-	Sides []int
-	// Firing says when a periodic job runs. It is nil if that does not matter.
-	Firing *Firing
+// Move is what a reference run does in place of one operation.
+type Move struct {
+	Actor
+
+	// IsRacing says that the step is a side of a race with another step. It is sent to the replica
+	// with the index Side, and does not get the values that the other side saves.
+	IsRacing bool
+	Side     int
+
+	// IsLost says that the client keeps no value and no cookie of the response.
+	IsLost bool
+	// IsRenewal says that the client repeats a preparation, because its session is gone.
+	IsRenewal bool
+
+	// A wait lasts at least for After. It ends the time Lead before its job is due.
+	// A restart that a fault has delayed comes at the age After.
+	After, Lead time.Duration
+}
+
+// StepMove returns the move that sends a step in the usual way.
+func StepMove(step int) Move { return Move{Actor: Actor{RoleStep, step}} }
+
+// Sequence is a serial run: some moves, made one at a time and without faults.
+type Sequence []Move
+
+// InOrder returns the sequence that sends some steps.
+func InOrder(steps ...int) (s Sequence) {
+	for _, step := range steps {
+		s = append(s, StepMove(step))
+	}
+	return s
 }
 
 // FirstSteps returns the sequence of the first n steps.
 func FirstSteps(n int) (s Sequence) {
-	for i := range n {
-		s.Steps = append(s.Steps, i)
+	for step := range n {
+		s = append(s, StepMove(step))
 	}
 	return s
 }
 
 // Repeating returns the sequence that ends by sending a step twice.
-func Repeating(step int) Sequence { return Sequence{Steps: append(FirstSteps(step+1).Steps, step)} }
+func Repeating(step int) Sequence { return FirstSteps(step + 1).Then(StepMove(step)) }
 
-// WithSides returns the sequence that sends other sides of the pair.
-func (s Sequence) WithSides(sides ...int) Sequence {
-	s.Sides = sides
-	return s
-}
+// Then returns a longer sequence.
+func (s Sequence) Then(moves ...Move) Sequence { return slices.Concat(s, moves) }
 
-// All returns the steps, including the steps of the pair.
-func (s Sequence) All() []int {
-	all := slices.Clone(s.Steps)
-	for _, side := range s.Sides {
-		all = append(all, s.Pair[side])
+// Steps returns the indexes of the steps that the sequence sends.
+func (s Sequence) Steps() (steps []int) {
+	for _, m := range s {
+		if m.Role == RoleStep {
+			steps = append(steps, m.Index)
+		}
 	}
-	return all
+	return steps
 }
 
 // Extent returns the index after the highest step.
-func (s Sequence) Extent() int { return slices.Max(append(s.All(), -1)) + 1 }
+func (s Sequence) Extent() int { return slices.Max(append(s.Steps(), none)) + 1 }
+
+// IsListed reports whether the sequence has the first steps as they are listed, apart from renewals.
+func (s Sequence) IsListed() bool {
+	listed := slices.DeleteFunc(slices.Clone(s), func(m Move) bool { return m.IsRenewal })
+	return slices.Equal(listed, FirstSteps(len(listed)))
+}
 
 func (s *Spec) describe(sequence Sequence) string {
 	var names []string
-	for _, i := range sequence.All() {
+	for _, i := range sequence.Steps() {
 		names = append(names, s.Steps[i].Name)
 	}
 	return strings.Join(names, ", ")
@@ -71,4 +99,14 @@ type Need struct {
 }
 
 // Key returns the key in [Spec.References].
-func (n Need) Key() string { return fmt.Sprint(n.All(), n.Sides, n.Firing, n.Depth) }
+func (n Need) Key() string {
+	key := strconv.AppendInt(nil, int64(n.Depth), 10)
+	for _, m := range n.Sequence {
+		if key = append(key, ' '); m == StepMove(m.Index) {
+			key = strconv.AppendInt(key, int64(m.Index), 10)
+		} else {
+			key = fmt.Append(key, m)
+		}
+	}
+	return string(key)
+}

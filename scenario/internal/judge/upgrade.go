@@ -84,7 +84,7 @@ func Upgraded(s *Spec, u *Upgrade, quick, thorough *Releases) Verdict {
 		case u.Outage != nil:
 			return j.notReady(u)
 		case thorough == nil:
-			j.verdict.Missing = &Need{Sequence{Steps: u.Steps}, Thorough}
+			j.verdict.Missing = &Need{InOrder(u.Steps...), Thorough}
 			return nil
 		}
 		j.verdict.Used = []string{thorough.Key}
@@ -111,15 +111,14 @@ func (j *judge) notReady(u *Upgrade) *Failure {
 
 func (j *judge) compareUpgrade(u *Upgrade, r *Releases) *Failure {
 	if u.Exit != nil && !u.WasInterrupted {
-		j.warn("%s exits during the upgrade from %s, and becomes ready only after a restart", u.Exit.Node, u.From)
+		j.tolerate(exitsDuringUpgrade, u.Exit.Node, u.From)
 	}
 	if u.Healed != nil {
 		line, _, _ := strings.Cut(u.Healed.Message, "\n")
-		j.warn("%s; the service is ready by then, and repairs that only later", line)
+		j.tolerate(migratesInBackground, line)
 	}
 	if r.Old.End == nil || r.Fresh.End == nil {
-		j.warn("only the start is checked of the upgrade after %s, because a release fails these steps and a "+
-			"restart by itself", j.stepsBefore(u))
+		j.tolerate(releaseFailsAlone, j.stepsBefore(u))
 		return nil
 	}
 	after := j.diffUpgraded(u, r, u.After, r.Old.After, r.Fresh.After)
@@ -137,14 +136,13 @@ func (j *judge) compareUpgrade(u *Upgrade, r *Releases) *Failure {
 	for step, s := range j.Steps {
 		switch got, usual := u.Answers[step], r.Fresh.Answers[step]; {
 		case got == nil:
-		case got.isServerFailure() && !usual.isServerFailure():
+		case got.IsServerFailure() && !usual.IsServerFailure():
 			return j.failedAfterUpgrade(u, step, usual)
 		case s.EndsAsListed(got) == s.EndsAsListed(usual):
 		case !s.EndsAsListed(usual), u.IsLate && len(r.Timed) > 0:
 			return nil // the run has left its references
 		case slices.Contains(r.Lacking, step) && u.Troubles[step] == nil && j.hasIgnoredInput(u, inherited):
-			j.warn("%s gets %v after some upgrades; that counts as right, because %s has ignored a part of an "+
-				"earlier step", s.Name, cmp.Or(got.Problem, "a success"), u.From)
+			j.tolerate(oldReleaseIgnoresInput, s.Name, cmp.Or(got.Problem, "a success"), u.From)
 			return nil
 		default:
 			return j.failedAfterUpgrade(u, step, usual)
@@ -158,7 +156,7 @@ func (j *judge) compareUpgrade(u *Upgrade, r *Releases) *Failure {
 
 func (j *judge) noteNew(u *Upgrade, differences []state.Difference) {
 	for _, d := range differences {
-		j.note("%v is new since %s, and differs between an upgrade and a fresh install", d.Field, u.From)
+		j.tolerate(newField, d.Field, u.From)
 	}
 }
 
@@ -187,7 +185,7 @@ func (j *judge) compareEnd(u *Upgrade, r *Releases, inherited []state.Field) *Fa
 		return nil
 	}
 	if isRenumbering(wrong) {
-		j.warn("new items get other IDs after the upgrade from %s than in a fresh install: %v", u.From, wrong[0].Field)
+		j.tolerate(renumbered, u.From, wrong[0].Field)
 		return nil
 	}
 	return j.changed(u, u.End, wrong, "after the upgrade and the remaining steps", "a fresh install")
@@ -267,7 +265,7 @@ func (j *judge) describeUpgrade(u *Upgrade) string {
 }
 
 func (j *judge) stepsBefore(u *Upgrade) string {
-	text := cmp.Or(j.describe(Sequence{Steps: u.Steps}), "no step")
+	text := cmp.Or(j.describe(InOrder(u.Steps...)), "no step")
 	if u.IsRead {
 		text += ", with the reads"
 	}

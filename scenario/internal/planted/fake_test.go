@@ -159,3 +159,33 @@ func TestReportsOfAJobAreNoRepeats(t *testing.T) {
 		fixed: `1 job with faults(?s:.*)WARNING: a failed call of a job changes the state`,
 	}.check(t)
 }
+
+// Each read asks the provider for its rates, and each try fetches a token. Neither hides a second charge.
+func TestFakeHasAListForEachRoute(t *testing.T) {
+	post := func(path, body string) bool {
+		response, err := (&http.Client{Timeout: time.Second}).Post("http://pay.example.com"+path, "", strings.NewReader(body))
+		return err == nil && response.Body.Close() == nil
+	}
+	service{
+		faults: []fault.Kind{fault.NoAnswer},
+		steps: func(s *scenario.Scenario, api *scenario.API) {
+			payProvider(s, api)
+			api.Read("GET /")
+			s.AtLeastOnce("pay.example.com/token")
+			s.IdempotencyKey("reference")
+		},
+		routes: func(a *app) {
+			body := `{"reference": "order-1"}`
+			if a.hasBug {
+				body = `{}`
+			}
+			a.change("POST /", func() {
+				for !post("/token", "") || !post("/charges", body) {
+					time.Sleep(time.Second)
+				}
+			})
+			a.show("GET /", func() any { return post("/rates", "") })
+		},
+		bug: `has 2 items, want 1.*POST /charges`,
+	}.check(t)
+}

@@ -88,9 +88,9 @@ func TestCleanerPanicsOnOldData(t *testing.T) {
 			var posted time.Time
 			a.change("POST /", func() { posted = time.Now() })
 			a.show("GET /", func() any { return !posted.IsZero() })
-			every(time.Minute, func() {
+			every(time.Hour, func() {
 				a.locked(func() {
-					if a.hasBug && !posted.IsZero() && time.Since(posted) > 20*time.Hour {
+					if a.hasBug && !posted.IsZero() && time.Since(posted) > 7*24*time.Hour {
 						panic("there is no archive")
 					}
 				})

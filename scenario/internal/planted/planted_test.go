@@ -30,7 +30,9 @@ type service struct {
 	// These patterns must match the output of each form. A service without a pattern for its bug has no bug.
 	bug, fixed string
 
-	isDataRace bool // its bug shows only with -race
+	hasReplica       bool // a second server runs the same routes
+	hasDefaultFaults bool
+	isDataRace       bool // its bug shows only with -race
 }
 
 // check searches each form in a process of its own, because one form must fail.
@@ -73,17 +75,25 @@ func expect(t *testing.T, form, pattern string) {
 
 func (s service) search(t *testing.T, hasBug bool) {
 	scenario.Run(t, faultline.Options{Seeds: 1}, func(w *faultline.World, sc *scenario.Scenario) {
-		w.Faults(append(fault.Default(), fault.BadHTTPCalls()...).Only(s.faults...))
+		if !s.hasDefaultFaults {
+			w.Faults(append(fault.Default(), fault.BadHTTPCalls()...).Only(s.faults...))
+		}
 		if hasBug && s.script != nil {
 			w.Script(s.script...)
 		}
 		var mails []string
-		w.GoServer("app", func(*faultline.Node) {
+		serve := func(*faultline.Node) {
 			a := &app{ServeMux: http.NewServeMux(), hasBug: hasBug, mails: &mails}
 			s.routes(a)
 			must(http.ListenAndServe(":80", a))
-		})
-		s.steps(sc, sc.HTTP("http://app"))
+		}
+		w.GoServer("app", serve)
+		var replicas []string
+		if s.hasReplica {
+			w.GoServer("replica", serve)
+			replicas = []string{"http://replica"}
+		}
+		s.steps(sc, sc.HTTP("http://app", replicas...))
 	})
 }
 

@@ -169,7 +169,7 @@ func TestCutAnswerIsCached(t *testing.T) {
 			})
 		},
 		bug:   `a fault in GET / can leave a wrong state`,
-		fixed: `a fault can make GET / succeed with a wrong answer`,
+		fixed: `a fault can make GET / succeed with a wrong response`,
 	}.check(t)
 }
 

@@ -1,13 +1,10 @@
 package planted
 
 import (
-	"fmt"
 	"net/http"
-	"slices"
+	"os"
 	"testing"
-
-	"github.com/hmdsefi/faultline/fault"
-	"github.com/hmdsefi/faultline/scenario"
+	"time"
 )
 
 func TestPanicInRaceHasShortStory(t *testing.T) {
@@ -30,26 +27,19 @@ func TestPanicInRaceHasShortStory(t *testing.T) {
 	}.check(t)
 }
 
-// The state is right after the restart. Only the next step shows what the restart has lost.
+// The state is right after the restart. The third process deletes the data only a moment later.
 func TestStoryHasTheRestartThatItNeeds(t *testing.T) {
 	service{
-		faults: []fault.Kind{fault.Terminate},
+		faults: kills,
 		routes: func(a *app) {
-			added := 0
-			a.change("POST /{name}", func() {
-				numbers := load[[]int]()
-				if added++; !a.hasBug {
-					added = len(numbers) + 1
-				}
-				save(append(numbers, added))
-			})
-			a.show("GET /", func() any { return fmt.Sprint(slices.Compact(load[[]int]())) })
+			isFirst := os.Mkdir("first", 0o700) == nil
+			if isThird := !isFirst && os.Mkdir("second", 0o700) != nil; isThird && a.hasBug {
+				time.AfterFunc(time.Second, func() { a.locked(func() { save("") }) })
+			}
+			a.change("POST /", func() { save("posted") })
+			a.show("GET /", func() any { return object{"state": load[string]()} })
 		},
-		steps: func(_ *scenario.Scenario, api *scenario.API) {
-			api.Step("POST /a", "")
-			api.Step("POST /b", "")
-			api.Read("GET /")
-		},
-		bug: `terminated\s+\[a clean restart, which the failure needs\]`,
+		steps: postAndGet,
+		bug:   `\[a\s+clean\s+restart,\s+which\s+the\s+failure\s+needs\]`,
 	}.check(t)
 }

@@ -22,7 +22,7 @@ func (m *Mask) walkBoth(a, b *State, visit func(f Field, as, bs column) bool) {
 // walk is like walkBoth for one state.
 func (m *Mask) walk(s *State, visit func(f Field, values column)) {
 	for _, a := range s.Answers {
-		if a.hasValue() {
+		if a.hasValue() && a.Replica == "" {
 			m.walkFrom(Field{Read: a.Read}, column{a.Value}, nil, func(f Field, values, _ column) bool {
 				visit(f, values)
 				return true

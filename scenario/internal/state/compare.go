@@ -62,13 +62,16 @@ func (m *Mask) compare(got, want *State) comparison {
 
 func (c comparison) diffStates() (differences []Difference) {
 	for i, g := range c.got.Answers {
+		earlier := len(differences)
 		switch w, whole := c.want.Answers[i], (Field{Read: g.Read}); {
 		case g.Skipped, w.Skipped:
-		case g.Problem != w.Problem:
-			differences = append(differences, c.report(Difference{Field: whole, got: g.shown(), want: w.shown()})...)
+		case g.Problem != w.Problem, g.IsOutage != w.IsOutage:
+			d := Difference{Field: whole, got: g.shown(), want: w.shown(), isOutage: g.IsOutage}
+			differences = append(differences, c.report(d)...)
 		case g.Problem == "" && !reflect.DeepEqual(g.Value, w.Value):
 			differences = append(differences, c.diff(whole, g.Value, w.Value)...)
 		}
+		differences = append(differences[:earlier], onReplica(g.Replica, differences[earlier:], differences[:earlier])...)
 		if c.isQuick && len(differences) > 0 {
 			return differences
 		}

@@ -13,8 +13,10 @@ import (
 type Difference struct {
 	Field     Field
 	got, want any
-	cell      *cell // that has want; may be nil
-	varies    bool  // some words of the text vary, so no run has the same text again
+	cell      *cell  // that has want; may be nil
+	replica   string // see [Answer.Replica]
+	isOutage  bool
+	varies    bool // some words of the text vary, so no run has the same text again
 
 	// Each of these groups is for one kind of difference, and is empty otherwise.
 
@@ -29,11 +31,8 @@ type Difference struct {
 // problem is the value of a read that has failed.
 type problem string
 
-// IsOutage reports whether the read has failed, for another reason than that something is missing.
-func (d Difference) IsOutage() bool {
-	p, isProblem := d.got.(problem)
-	return isProblem && !strings.HasPrefix(string(p), "4")
-}
+// IsOutage reports whether the read has failed, see [Answer.IsOutage].
+func (d Difference) IsOutage() bool { return d.isOutage }
 
 // IsRepeat reports whether a list has all expected items, and its extra items are copies of them.
 func (d Difference) IsRepeat() bool { return d.isRepeat }
@@ -92,6 +91,9 @@ func (d Difference) Lines() []string {
 
 func (d Difference) sentence(predicate string) string {
 	text := d.Field.String() + " " + predicate
+	if d.replica != "" {
+		text = "on " + d.replica + ", " + text
+	}
 	if column := d.Field.tableColumn(); column != "" && d.Field.item == "" && d.Field.heading() == "" {
 		return text + ", in column " + column
 	}

@@ -33,6 +33,7 @@ const (
 	toCell                   // of a block
 	toKey                    // of an entry
 	toValue                  // of an entry
+	toRoute                  // of a fake
 )
 
 func memberStep(key string) step { return step{kind: toMember, key: key} }

@@ -179,3 +179,44 @@ func wholeNumbersIn(words []string) (numbers []int) {
 	slices.Sort(numbers)
 	return numbers
 }
+
+// LearnOtherID learns that a state is also right if a saved value is another value. That serves an
+// ID whose counter has no digits, such as a short link. Other IDs are left to [Mask.LearnIdentifier].
+func (m *Mask) LearnOtherID(s *State, name, other string) {
+	id := s.Values[name]
+	if id == "" || outlineOf(id) == outlineOf(other) {
+		return
+	}
+	renamed := *s
+	renamed.Values, renamed.Answers = maps.Clone(s.Values), slices.Clone(s.Answers)
+	renamed.Values[name] = other
+	for i, a := range s.Answers {
+		renamed.Answers[i].Value = replacing(a.Value, id, other)
+	}
+	m.Learn(&renamed, s)
+}
+
+// replacing returns a copy of a JSON value in which a word is another word.
+func replacing(value any, word, other string) any {
+	switch v := value.(type) {
+	case string:
+		for begin, end := range spansOf(v) {
+			if v[begin:end] == word {
+				return v[:begin] + other + v[end:]
+			}
+		}
+	case []any:
+		items := make([]any, len(v))
+		for i, item := range v {
+			items[i] = replacing(item, word, other)
+		}
+		return items
+	case map[string]any:
+		members := map[string]any{}
+		for key, member := range v {
+			members[textOf(replacing(key, word, other))] = replacing(member, word, other)
+		}
+		return members
+	}
+	return value
+}

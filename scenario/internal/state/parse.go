@@ -14,7 +14,7 @@ import (
 // Parse returns the value of an answer. JSON becomes maps, slices, strings, booleans and [json.Number]. Other text
 // becomes a string, or a list of its lines. Binary data becomes a string.
 func Parse(body []byte) any {
-	text := string(decompressed(body))
+	text := string(Decompressed(body))
 	switch {
 	case isPage(text):
 		return parsePage(text)
@@ -24,8 +24,8 @@ func Parse(body []byte) any {
 	return parseText(text)
 }
 
-// decompressed undoes gzip, which net/http leaves to a request that has asked for it. It returns other data as it is.
-func decompressed(body []byte) []byte {
+// Decompressed undoes gzip, which net/http leaves to a request that has asked for it. It returns other data as it is.
+func Decompressed(body []byte) []byte {
 	const largest = 16 << 20
 	if !bytes.HasPrefix(body, []byte("\x1f\x8b")) {
 		return body

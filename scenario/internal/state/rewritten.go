@@ -47,3 +47,41 @@ func isOtherToken(was, is string) bool {
 	}
 	return len(was) == len(is) && isToken(was) && isToken(is) && !strings.EqualFold(was, is)
 }
+
+// Replaced returns the values that vary from run to run, and that differ between two states of one
+// run. It leaves out lists whose length has changed, and the lines of a page.
+func (m *Mask) Replaced(before, after *State) (times, others []Difference) {
+	c := m.compare(after, before)
+	m.walkBoth(before, after, func(f Field, was, is column) bool {
+		if was.shape() != is.shape() {
+			return false
+		}
+		gone, added := without(was.texts(), is.texts()), without(is.texts(), was.texts())
+		if len(gone) == 0 || len(added) == 0 || !m.varies(f) {
+			return true
+		}
+		switch d := c.report(Difference{Field: f, got: added[0], want: gone[0]}); {
+		case !IsTime(gone[0]):
+			others = append(others, d...)
+		case areOtherTimes(gone, added):
+			times = append(times, d...)
+		}
+		return true
+	})
+	return times, others
+}
+
+// Added returns the fields that vary from run to run, and that gain a value between two states of one run.
+func (m *Mask) Added(before, after *State) (fields []Field) {
+	earlier := m.textsOf(before)
+	m.walk(after, func(f Field, values column) {
+		if m.varies(f) && len(without(values.texts(), earlier[f])) > 0 {
+			fields = append(fields, f)
+		}
+	})
+	return fields
+}
+
+func (m *Mask) varies(f Field) bool {
+	return !f.isLine() && (m.rules[f] != exact || m.hasLooseNumbers[f])
+}

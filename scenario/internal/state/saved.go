@@ -10,6 +10,9 @@ import (
 // A saved value that differs from run to run is followed by its name. Where the reference holds its own value of that
 // name, a state must hold its own too. So references between items are compared, although all IDs vary.
 
+// shortestUnique is the length from which an ID does not appear anywhere by chance.
+const shortestUnique = 6
+
 // savedValue is what a mask knows of the values that are saved under a name.
 type savedValue struct {
 	segment  int  // which part of a link is the ID, see segmentsOf
@@ -46,7 +49,6 @@ func (m *Mask) savedID(s *State, name string) string {
 // learnSavedValues finds the saved values that differ between two runs. A short one is followed only in the fields that
 // hold it in both runs. A time is not followed, because other times equal it by chance.
 func (m *Mask) learnSavedValues(a, b *State) {
-	const shortestUnique = 6
 	var short []string
 	for _, name := range slices.Sorted(maps.Keys(a.Values)) {
 		x, y := a.Values[name], b.Values[name]

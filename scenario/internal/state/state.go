@@ -19,11 +19,13 @@ type State struct {
 
 // Answer is what one read has answered.
 type Answer struct {
-	Read    string
-	Skipped bool   // the read needs a value that nobody has, so it matches any answer
-	Problem string // such as "404 Not Found"; empty if the read has succeeded
-	Detail  string // of the problem; it is shown, and not compared
-	Value   any    // from [Parse]
+	Read     string
+	Replica  string // empty for the first replica; the replicas share the fields of a read
+	IsOutage bool   // the read has failed, and the service has not merely declined it
+	Skipped  bool   // the read needs a value that nobody has, so it matches any answer
+	Problem  string // such as "404 Not Found"; empty if the read has succeeded
+	Detail   string // of the problem; it is shown, and not compared
+	Value    any    // from [Parse]
 }
 
 func (a Answer) hasValue() bool { return !a.Skipped && a.Problem == "" }

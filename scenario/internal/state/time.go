@@ -155,3 +155,29 @@ func parseTimes(texts []string, order dateOrder) (times []instant) {
 	slices.SortFunc(times, func(a, b instant) int { return a.Compare(b.Time) })
 	return times
 }
+
+// WithTimesOf returns the state as if it had been read with an earlier state of its run, unless it
+// has a new time. A late reading would otherwise allow its old times to be as late.
+func (s *State) WithTimesOf(earlier *State) *State {
+	if len(without(s.times(), earlier.times())) > 0 {
+		return s
+	}
+	backdated := *s
+	backdated.At = earlier.At
+	return &backdated
+}
+
+// times returns the sorted words of a state that are times.
+func (s *State) times() (times []string) {
+	new(Mask).walk(s, func(_ Field, values column) {
+		for _, text := range values.texts() {
+			for begin, end := range spansOf(text) {
+				if IsTime(text[begin:end]) {
+					times = append(times, text[begin:end])
+				}
+			}
+		}
+	})
+	slices.Sort(times)
+	return times
+}

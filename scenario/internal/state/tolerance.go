@@ -74,7 +74,9 @@ func (t treatment) allows(value any) bool {
 	return !isProblem && kindOf(value) <= scalar && slices.Contains(t.allowed, textOf(value))
 }
 
-func (c comparison) mayRepeat(f Field) bool { return slices.Contains(c.mask.tolerance.Repeats, f.Read) }
+func (c comparison) mayRepeat(f Field) bool {
+	return slices.ContainsFunc(c.mask.tolerance.Repeats, func(name string) bool { return name == f.Read || name == f.List() })
+}
 
 // report returns a difference, unless it is tolerated.
 func (c comparison) report(d Difference) []Difference {

@@ -56,7 +56,7 @@ type threeWay struct {
 
 func (u *threeWay) diffAnswers(got, old, fresh Answer) {
 	whole := Field{Read: got.Read}
-	problems := Difference{Field: whole, got: got.shown(), want: fresh.shown()}
+	problems := Difference{Field: whole, got: got.shown(), want: fresh.shown(), isOutage: got.IsOutage}
 	isNewRead := old.Skipped || !u.oldFields[whole]
 	switch {
 	case got.Skipped, fresh.Skipped, got.Problem != "" && got.Problem == fresh.Problem:

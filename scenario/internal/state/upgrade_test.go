@@ -12,7 +12,7 @@ func answering(body string) *State {
 	began := time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC)
 	a := Answer{Read: "R", Value: Parse([]byte(strings.ReplaceAll(body, "'", `"`)))}
 	if problem, ok := strings.CutPrefix(body, "!"); ok {
-		a = Answer{Read: "R", Problem: problem}
+		a = Answer{Read: "R", Problem: problem, IsOutage: problem == "500"}
 	}
 	return &State{Answers: []Answer{a}, Began: began, At: began.Add(time.Minute)}
 }

@@ -8,7 +8,8 @@ import (
 	"strconv"
 )
 
-// A value is nil, a string, a bool, a json.Number, a []any, a map[string]any, a record, a block or an entry.
+// A value is nil, a string, a bool, a json.Number, a []any, a map[string]any, a record, a block, an entry
+// or Routes.
 
 // block is an element of a page whose lines belong together, such as a row of a table. The lines before its first
 // cell count as cell 0.
@@ -55,7 +56,7 @@ func kindOf(value any) kind {
 		if len(v) > 0 {
 			return object
 		}
-	case record, block, entry:
+	case record, block, entry, Routes:
 		return object
 	default:
 		if v != "" {
@@ -124,6 +125,10 @@ func stepsOf(value any) (steps []step) {
 		for n := range v {
 			steps = append(steps, step{toCell, strconv.Itoa(n), v[n].heading})
 		}
+	case Routes:
+		for _, route := range slices.Sorted(maps.Keys(v)) {
+			steps = append(steps, step{kind: toRoute, key: route})
+		}
 	case entry:
 		steps = []step{{kind: toKey}, {kind: toValue}}
 	}
@@ -152,6 +157,8 @@ func childOf(value any, s step) any {
 		if c := v.at(s); c != nil {
 			return c.lines
 		}
+	case Routes:
+		return v[s.key]
 	case entry:
 		switch s.kind {
 		case toKey:

@@ -28,7 +28,7 @@ type dial struct {
 func (s *system) borrowedBefore(at time.Duration) (held judge.Held) {
 	inSimulator(func() {
 		for _, code := range s.pools.Takers(kernel.Time(at)) {
-			held = append(held, judge.Holding{Line: code.Stack[0].String(), IsPooled: true})
+			held = append(held, judge.Holding{Line: code.Stack[0].String(), Resource: judge.PooledConnection})
 		}
 	})
 	return held

@@ -1,0 +1,77 @@
+package engine
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/hmdsefi/faultline/scenario/internal/judge"
+	"github.com/hmdsefi/faultline/scenario/internal/state"
+)
+
+// A value that varies between the reference runs is masked. This file finds the values that can
+// still be compared: within one run, or between runs of one date.
+
+// learnGenerated finds the fields that a step fills with a value such as a secret, which then stays
+// as it is. A value that changes with each read, with time or with each start is left out.
+func (l *learner) learnGenerated() {
+	volatile := slices.Clone(l.changeLate)
+	addChanges := func(before, after *state.State) {
+		times, others := l.mask.Replaced(before, after)
+		for _, d := range append(times, others...) {
+			volatile = append(volatile, d.Field)
+		}
+	}
+	for _, w := range l.watches {
+		addChanges(w.Readings[0].State, w.reread.State)
+		addChanges(w.Readings[0].State, cmp.Or(w.last, w.reread).State)
+	}
+	first := slices.IndexFunc(l.scenario.steps, func(step *Step) bool { return !step.prepares })
+	if r := &l.restarting; l.mayRestart && first < len(r.restarted) && r.restarted[first] != nil {
+		addChanges(r.states[first], r.restarted[first])
+	}
+	for i, step := range l.scenario.steps {
+		for _, f := range l.mask.Added(l.plain.states[i], l.plain.states[i+1]) {
+			if !step.prepares && !slices.Contains(volatile, f) {
+				l.spec.Generated = append(l.spec.Generated, f)
+			}
+		}
+	}
+}
+
+// learnDated finds the numbers that vary only with the date, such as a prorated price.
+func (l *learner) learnDated() {
+	steadyAmong := func(numbers []state.Field, a, b *stepwiseRun) []state.Field {
+		if len(a.states) != len(b.states) {
+			return nil
+		}
+		for n := range a.states {
+			numbers = l.mask.SteadyAmong(numbers, a.states[n], b.states[n])
+		}
+		return numbers
+	}
+	numbers, began := l.mask.VaryingNumbers(), l.plain.states[0].Began
+	undated := steadyAmong(numbers, &l.second, &l.plain) // such as a duration, which only a stall changes
+	numbers = slices.DeleteFunc(numbers, func(f state.Field) bool { return slices.Contains(undated, f) })
+	for n := 1; n <= modelRuns && len(numbers) > 0; n++ { // A random number can agree by chance.
+		sameDay := stepwiseRun{lingers: true}
+		l.observe(variation{number: n, isShifted: true, start: began.Add(shiftWithinDay / time.Duration(n))}, sameDay.play)
+		numbers = steadyAmong(numbers, &sameDay, &l.plain)
+	}
+	l.spec.Dated = numbers
+	l.spec.SameDay = judge.Period{From: began.Truncate(time.Hour), To: began.Truncate(time.Hour).Add(shiftWithinDay)}
+}
+
+// learnStartupRequests masks the routes of fakes that each start calls, such as for a token. No step
+// has come before the restart that shows them.
+func (l *learner) learnStartupRequests() {
+	if !l.mayRestart {
+		return
+	}
+	for _, d := range l.mask.Diff(l.restarting.restarted[0], l.restarting.states[0]) {
+		isOfStep := slices.ContainsFunc(l.spec.Steps, func(s judge.Step) bool { return s.Changes(d.Field) })
+		if l.scenario.hasFake(d.Field.Read) && d.Field.List() != d.Field.Read && d.IsRepeat() && !isOfStep {
+			l.mask.Ignore(d.Field)
+		}
+	}
+}

@@ -1,0 +1,316 @@
+package judge
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/hmdsefi/faultline/artifact"
+)
+
+// tolerance is a deviation from the three rules that a correct service can show.
+type tolerance uint8
+
+const (
+	askedToRetry tolerance = iota
+	bothSucceed
+	laterState
+	refusedBeforeJob
+	deadlineHasPassed
+	spoiledPreparation
+	needsFailedJob
+	lostResponse
+	backgroundStage
+	readSkew
+	stageOfStep
+	partlyRemoved
+	fallback
+	repairedByRetry
+	repairedByJob
+	jobSkipsARun
+	staleUntilExpiry
+	wrongUntilExpiry
+	variesWithoutFaults
+	overtakesBackgroundWork
+	changesEarly
+	cleansUpAtStart
+	timeMovesAtRestart
+	fileError
+	lateRecovery
+	circuitBreaker
+	unfinishedJob
+	quota
+	starvesUntilTimeout
+	unconfirmedLeak
+	exitsDuringUpgrade
+	migratesInBackground
+	releaseFailsAlone
+	oldReleaseIgnoresInput
+	newField
+	renumbered
+)
+
+// Severity says how a pass reports a tolerance that it has needed.
+type Severity string
+
+// The severities.
+const (
+	Note    Severity = "note"    // Only go test -v shows it.
+	Warning Severity = "warning" // It may be a bug.
+)
+
+// tolerances is the table of all tolerances. A test keeps the manual's table equal to it.
+var tolerances = [...]struct {
+	what, reason string
+	severity     Severity
+	format       string
+}{
+	// Responses
+	askedToRetry: {
+		what: "A request in a race is told to try later, gets an error of unknown class, or gets " +
+			"another refusal than in some order.",
+		reason:   "The client can try again, or is refused anyway.",
+		severity: Note,
+		format:   "%s can get %s, and the state is right",
+	},
+	bothSucceed: {
+		what:     "Both steps of a race succeed, although each order refuses one, and the state fits both orders.",
+		reason:   "Two deletions of one item do no harm.",
+		severity: Note,
+		format: "%s can both succeed, unlike in either order, and the state is right; if only one may " +
+			"succeed, use Once or Refused",
+	},
+	laterState: {
+		what:     "The response to a racing step differs from both orders, but has neither foreign data nor an unstored ID.",
+		reason:   "Handlers reread after their commit.",
+		severity: Note,
+		format:   "%v can differ from both orders of %s; that counts as a later state",
+	},
+	refusedBeforeJob: {
+		what:     "A step is refused in both orders with a job.",
+		reason:   "The step has expired before the job is due.",
+		severity: Note,
+		format:   "%s may be no real race, because the step gets %s by the time that the job runs",
+	},
+	deadlineHasPassed: {
+		what:     "A step ends differently after a fault, as it does when it comes late.",
+		reason:   "Codes, holds and bans expire.",
+		severity: Note,
+		format:   "%s gets another response after a while, also without faults",
+	},
+	spoiledPreparation: {
+		what:     "A fault leaves a `Prepare` step half done.",
+		reason:   "The test has excluded that step.",
+		severity: Note,
+		format:   "a fault has spoiled the preparation %s, so the later states were not checked",
+	},
+	needsFailedJob: {
+		what:     "A step keeps failing after a value of `Allow`.",
+		reason:   "The step may need the job that has failed.",
+		severity: Note,
+		format:   "%s can keep failing after a value that Allow permits",
+	},
+	lostResponse: {
+		what:     "A read needs a value from a lost response.",
+		reason:   "The client cannot send that read.",
+		severity: Note,
+		format:   "%s could not be read after %s had lost its response",
+	},
+
+	// Single reads
+	backgroundStage: {
+		what:     "A read during background work shows a state in between.",
+		reason:   "Background work is not atomic.",
+		severity: Note,
+		format:   "%s can show a stage of the background work of %s",
+	},
+	readSkew: {
+		what:     "A step overtakes a read, and the response mixes both states.",
+		reason:   "A list and its total often come from two queries.",
+		severity: Note,
+		format:   "%s can mix the states before and after %s, if that step overtakes it",
+	},
+	stageOfStep: {
+		what: "During a step, a field has a third value that is neither another amount nor a " +
+			"fragment of the old or the new value.",
+		reason:   "A program stores a status so that clients see it.",
+		severity: Warning,
+		format:   "%v can be %q while %s runs; that counts as a stage of the step",
+	},
+	partlyRemoved: {
+		what:     "A read shows a part of what a step is removing.",
+		reason:   "Those items are about to disappear.",
+		severity: Warning,
+		format:   "%s can show a part of what %s is removing",
+	},
+	fallback: {
+		what:     "A fault makes a read succeed with a wrong response.",
+		reason:   "That may be a fallback.",
+		severity: Warning,
+		format:   "a fault can make %s succeed with a wrong response: %v",
+	},
+
+	// States
+	repairedByRetry: {
+		what:     "A failed step is half done until its retry.",
+		reason:   "The client was told of the failure.",
+		severity: Note,
+		format:   "%s can fail half done, and a retry repairs that",
+	},
+	repairedByJob: {
+		what:     "A race with a job is wrong until the job's next run.",
+		reason:   "A job may leave work to its next run.",
+		severity: Warning,
+		format:   "%s can end like neither of their orders, until the job runs again",
+	},
+	jobSkipsARun: {
+		what:     "A failed call of a rare job changes the state, and repeats no item.",
+		reason:   "A daily report may skip a run, or send an alert.",
+		severity: Warning,
+		format:   "a failed call of a job changes the state, even after that job's next run: %v",
+	},
+	staleUntilExpiry: {
+		what:     "A cache is stale after a step, for up to an hour.",
+		reason:   "That is what a time to live is for.",
+		severity: Note,
+		format:   "%v is stale after %s until its cache expires, within %v",
+	},
+	wrongUntilExpiry: {
+		what:     "A race or a fault in a read leaves a wrong value, for up to an hour.",
+		reason:   "Many caches rely on their expiry for that.",
+		severity: Warning,
+		format:   "%v is wrong after %s, until a cache expires",
+	},
+	variesWithoutFaults: {
+		what:     "A field differs, as it does between further reference runs.",
+		reason:   "The field is random.",
+		severity: Note,
+		format:   "%v was not always compared, because it can vary without faults",
+	},
+	overtakesBackgroundWork: {
+		what:     "A step overtakes the background work of the step before it.",
+		reason:   "A serial run without pauses ends alike.",
+		severity: Warning,
+		format: "%v differs if a step overtakes the background work of an earlier step; that counts " +
+			"as right, because the steps came one at a time",
+	},
+	changesEarly: {
+		what:     "A slow job ends much earlier than usual.",
+		reason:   "A worker may run at each start.",
+		severity: Warning,
+		format: "%v can change much earlier than without faults and restarts; that is right for a " +
+			"job, and wrong for a deadline",
+	},
+	cleansUpAtStart: {
+		what:     "A restart long after a fault changes the state, as it does without that fault.",
+		reason:   "A start may clean up old items.",
+		severity: Warning,
+		format:   "a restart some minutes after the steps changes the state; that is right only if a start cleans up old items",
+	},
+	timeMovesAtRestart: {
+		what:     "A restart changes a time that a step has set.",
+		reason:   "A start may refresh or reschedule its items.",
+		severity: Warning,
+		format:   "a restart changes the time %v; store it, or Ignore it if that is intended",
+	},
+	fileError: {
+		what:     "A file error does other harm than a runtime error or a hang.",
+		reason:   "Few services promise to survive a failing disk. `fault.BadCalls()` makes that promise.",
+		severity: Warning,
+		format: "the service mishandles an error of a file operation; add fault.BadCalls() to " +
+			"World.Faults to get each such error as a finding",
+	},
+
+	// Recovery and resources
+	lateRecovery: {
+		what:     "The service needs up to an hour to recover from a fault.",
+		reason:   "A lease has to end first.",
+		severity: Note,
+		format:   "the service can recover late: after a fault, it takes more than %v until %s",
+	},
+	circuitBreaker: {
+		what:     "A read keeps failing for a while after a fault in it.",
+		reason:   "That may be a circuit breaker.",
+		severity: Warning,
+		format:   "%s keeps failing for a while after %s; that is right for a circuit breaker",
+	},
+	unfinishedJob: {
+		what:     "A job waits, and something may yet end that wait.",
+		reason:   "A rate limiter waits until its token is taken.",
+		severity: Warning,
+		format:   "%s has not come back to its timer; %s",
+	},
+	quota: {
+		what:     "A request is rate limited long after many repeats.",
+		reason:   "That may be a quota.",
+		severity: Warning,
+		format: "%s keeps getting %s long after many requests; that is right for a quota, and wrong " +
+			"for a slot that is never freed",
+	},
+	starvesUntilTimeout: {
+		what:     "A burst times out, and each copy needs two connections.",
+		reason:   "A service may shed load.",
+		severity: Warning,
+		format:   "%s holds two connections at once, and times out %s; let it use the connection that it has",
+	},
+	unconfirmedLeak: {
+		what:     "A resource stays taken after a fault, but repeats of that fault take no more.",
+		reason:   "A program may keep one connection on purpose.",
+		severity: Warning,
+		format:   "%s still holds %s long after a failed call; check that its error path releases it",
+	},
+
+	// Upgrades
+	exitsDuringUpgrade: {
+		what:     "A process exits once during an upgrade.",
+		reason:   "Its supervisor starts it again.",
+		severity: Warning,
+		format:   "%s exits during the upgrade from %s, and becomes ready only after a restart",
+	},
+	migratesInBackground: {
+		what:     "The data is wrong for up to 90 seconds after an upgrade.",
+		reason:   "A migration may run in the background.",
+		severity: Warning,
+		format:   "%s; the service is ready by then, and repairs that only later",
+	},
+	releaseFailsAlone: {
+		what:     "A release fails the steps of an upgrade by itself.",
+		reason:   "There is no reference for the data.",
+		severity: Warning,
+		format: "only the start is checked of the upgrade after %s, because a release fails these " +
+			"steps and a restart by itself",
+	},
+	oldReleaseIgnoresInput: {
+		what:     "A new step fails on data that the old release has made.",
+		reason:   "The old release has dropped a value that it did not know.",
+		severity: Warning,
+		format:   "%s gets %v after some upgrades; that counts as right, because %s has ignored a part of an earlier step",
+	},
+	newField: {
+		what:     "A field that only the new release has differs from a fresh install.",
+		reason:   "Old rows get a default.",
+		severity: Note,
+		format:   "%v is new since %s, and differs between an upgrade and a fresh install",
+	},
+	renumbered: {
+		what:     "New items get other IDs after an upgrade.",
+		reason:   "A migration that rebuilds a table moves its counter.",
+		severity: Warning,
+		format:   "new items get other IDs after the upgrade from %s than in a fresh install: %v",
+	},
+}
+
+// Remark says that a history has needed a tolerance.
+type Remark struct {
+	Severity Severity
+	Text     string
+	Cause    string // is the same for all remarks on one tolerance
+}
+
+// tolerate records that the verdict relies on a tolerance. args fill in its format.
+func (j *judge) tolerate(t tolerance, args ...any) {
+	row := tolerances[t]
+	r := Remark{Severity: row.severity, Text: artifact.Visible(fmt.Sprintf(row.format, args...)), Cause: row.format}
+	if !slices.Contains(j.verdict.Remarks, r) {
+		j.verdict.Remarks = append(j.verdict.Remarks, r)
+	}
+}
