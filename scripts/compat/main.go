@@ -40,6 +40,7 @@ var baselines = []baseline{
 	{commit: "90dfeadd", files: openOldAcceptedFiles, upgrades: true},
 	{commit: "68c72da2", files: openOldSiteFiles, upgrades: true},
 	{commit: "88877d40", files: openOldScenarioFiles, upgrades: true},
+	{commit: "897134ff", files: openOldUpgradeFiles, upgrades: true},
 }
 
 func main() {

@@ -2,8 +2,10 @@ package main
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/hmdsefi/faultline/scripts/internal/workspace"
 )
@@ -11,6 +13,22 @@ import (
 // openOldScenarioFiles does what [openOldSiteFiles] does. It also checks the pins of a scenario's race and of its power
 // loss, and the accepted failures of that scenario and of a test of faultline.Run.
 func openOldScenarioFiles(before, today *workspace.Workspace, dir string) error {
+	return openScenarioFiles(before, today, dir, scenarioFiles{powerLoss: "needs power-loss"})
+}
+
+// openOldUpgradeFiles does what [openOldScenarioFiles] does, for accepted entries that have a trigger.
+// It also checks the pin and the entry of an upgrade.
+func openOldUpgradeFiles(before, today *workspace.Workspace, dir string) error {
+	return openScenarioFiles(before, today, dir, scenarioFiles{powerLoss: "trigger: power loss", hasUpgrades: true})
+}
+
+// scenarioFiles says what a baseline writes for a scenario.
+type scenarioFiles struct {
+	powerLoss   string // a part of the accepted entry for a power loss
+	hasUpgrades bool
+}
+
+func openScenarioFiles(before, today *workspace.Workspace, dir string, files scenarioFiles) error {
 	oldCommand, newCommand, err := buildCommands(before, today, dir)
 	if err != nil {
 		return err
@@ -24,19 +42,25 @@ func openOldScenarioFiles(before, today *workspace.Workspace, dir string) error 
 		return err
 	}
 	p := pinner{oldCommand: oldCommand, newCommand: newCommand, artifacts: filepath.Join(dir, "pinned")}
-	return errors.Join(p.checkScenario(before, today, module), openOldSiteFiles(before, today, dir))
+	return errors.Join(p.checkScenario(before, today, module, files), openOldSiteFiles(before, today, dir))
 }
 
 // checkScenario pins and accepts the failures of a module. The entries must cover the pins and today's search, and the
 // pins must fail without the entries.
-func (p pinner) checkScenario(before, today *workspace.Workspace, module string) error {
+func (p pinner) checkScenario(before, today *workspace.Workspace, module string, files scenarioFiles) error {
 	if err := useLibrary(module, before); err != nil {
 		return err
 	}
-	searches := []string{"pairs", "call"}
-	for _, search := range searches {
-		test := []string{"go", "test", "-vet=off", "-run=TestTally/^" + search}
-		if _, err := p.pin(module, "old-"+search, test); err != nil {
+	searches := []string{"TestTally$/^pairs", "TestTally$/^call"}
+	if files.hasUpgrades {
+		if err := releaseAndBreak(today, module); err != nil {
+			return err
+		}
+		searches = append(searches, "TestTallyUpgrade")
+	}
+	for i, search := range searches {
+		test := []string{"go", "test", "-vet=off", "-run=" + search}
+		if _, err := p.pin(module, fmt.Sprint("old-", i), test); err != nil {
 			return err
 		}
 	}
@@ -46,11 +70,31 @@ func (p pinner) checkScenario(before, today *workspace.Workspace, module string)
 	}
 	file := filepath.Join(module, "faultline.accepted")
 	entries, _ := os.ReadFile(file) // the next line reports an empty file
-	err := mustContain(file, string(entries), "TestRecordIsWhole | run", "are serial", "needs power-loss")
+	err := mustContain(file, string(entries), "TestRecordIsWhole | run", "are serial", files.powerLoss)
 	if err := errors.Join(err, useLibrary(module, today)); err != nil {
 		return err
 	}
 	_, err = output(module, env, "go", "test", "-vet=off", "./...")
 	pinned := []string{"go", "test", "-vet=off", "-run=TestTally/pin"}
 	return errors.Join(err, os.Remove(file), pinsFail(module, pinned, len(searches)))
+}
+
+// releaseAndBreak tags the module. Its working tree then reads another file, and gets a test of the upgrade.
+func releaseAndBreak(today *workspace.Workspace, module string) error {
+	for _, args := range []string{"init -q", "add .", "commit -qm Release", "tag v1.0.0"} {
+		git := strings.Fields("-c user.name=test -c user.email=test@example.com " + args)
+		if _, err := output(module, nil, "git", git...); err != nil {
+			return err
+		}
+	}
+	file := filepath.Join(module, "main.go")
+	source, err := os.ReadFile(file)
+	if err != nil {
+		return err
+	}
+	source = []byte(strings.ReplaceAll(string(source), `"votes")`, `"ballots")`))
+	return errors.Join(
+		os.WriteFile(file, source, 0o600),
+		os.CopyFS(module, os.DirFS(filepath.Join(today.Root, "scripts/compat/testdata/tally-upgrade"))),
+	)
 }
