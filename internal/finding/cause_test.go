@@ -2,6 +2,7 @@ package finding
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -81,8 +82,11 @@ func TestGroupCauses(t *testing.T) {
 		if got := GroupCauses(indexes, func(i int) Cause { return c.causes[i] }); fmt.Sprint(got) != c.want {
 			t.Errorf("%s: the groups are %v, want %s", name, got, c.want)
 		}
-		if got, want := len(Entries(c.causes)), strings.Count(c.want, "[")-1; got != want {
-			t.Errorf("%s: there are %d entries, want %d", name, got, want)
+		entries := Entries(c.causes)
+		for _, cause := range c.causes {
+			if !slices.ContainsFunc(entries, func(e Cause) bool { return e.Covers(cause) }) {
+				t.Errorf("%s: no entry covers %s", name, cause.Signature("TestA"))
+			}
 		}
 	}
 }

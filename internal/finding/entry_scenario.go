@@ -78,12 +78,19 @@ func union[T comparable](a, b []T) []T {
 	return a
 }
 
-// Entries returns one cause for each finding among the causes of failures.
+// mayShareEntry reports whether one entry for two failures would cover nothing unseen. An entry
+// covers each of its fields in each of its steps.
+func (c Cause) mayShareEntry(other Cause) bool {
+	hasSameHarm := slices.Equal(c.Fields, other.Fields) && slices.Equal(c.Deviations, other.Deviations)
+	return !c.IsOfFields() || c.isAlwaysWrong() || hasSameHarm || includes(other.Steps, c.Steps)
+}
+
+// Entries returns causes that cover some failures, and no other harm.
 func Entries(causes []Cause) (entries []Cause) {
 	for _, group := range GroupCauses(causes, func(c Cause) Cause { return c }) {
 		entry := group[0]
 		for _, c := range group[1:] {
-			if wider := entry.With(c); wider.Covers(c) && wider.Covers(group[0]) {
+			if wider := entry.With(c); entry.mayShareEntry(c) && wider.Covers(c) && wider.Covers(group[0]) {
 				entry = wider
 			}
 		}

@@ -47,7 +47,11 @@ func joinDirections[T any](groups [][]T, causeOf func(T) Cause) (joined [][]T) {
 // harm at the same location, or it has the same symptom.
 func (c Cause) Joins(other Cause) bool {
 	switch {
-	case c.Damage.IsLike(other.Damage) && overlap(c.Places, other.Places), c.Explains(other):
+	case c.Damage.IsLike(other.Damage) && overlap(c.Places, other.Places):
+		return true
+	case c.Trigger == Race && c.IsOfFields() && len(c.Places) > 0 && len(other.Places) > 0 && !c.sharesField(other):
+		return overlap(c.Places, other.Places) // one hold can open the windows of two races
+	case c.Explains(other):
 		return true
 	case c.Damage == StaleCache && c.Trigger == NoFault && overlap(c.StaleAfter, other.StaleAfter):
 		return overlap(c.Fields, other.Fields) // the other run has read the same stale entries

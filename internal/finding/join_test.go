@@ -88,6 +88,16 @@ func TestEntryCoversOnlyTheHarmThatWasSeen(t *testing.T) {
 	}
 }
 
+func TestStepsShareAnEntryOnlyForTheSameHarm(t *testing.T) {
+	in := func(step, how string) Cause {
+		return broken(FailedCall, step, "list", "").wrong(how).at(LostWrite, "commit")
+	}
+	entries := Entries([]Cause{in("add", Missing), in("import", Missing), in("delete", Extra)})
+	if len(entries) != 2 || entries[0].Covers(in("add", Extra)) {
+		t.Errorf("got the entries %+v, want one for each direction", entries)
+	}
+}
+
 func TestEvidenceReadsBack(t *testing.T) {
 	want := Cause{Code: []string{"hold"}}.at(Panic, "a.go:1", "b.go:2")
 	var got Cause

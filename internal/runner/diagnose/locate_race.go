@@ -17,7 +17,6 @@ func (f *Failed) locateRace(full *run.Result, all accesses) {
 	}
 	if stale, ok := all.clearestStaleRead(); ok && f.Cause.Damage != finding.DirtyRead {
 		f.pointBetween(all, side{stale.read.lines, finding.StaleRead}, side{stale.write.lines, finding.Write})
-		f.Cause.Places = []string{f.Location.At.Place} // which write comes next depends on the hold
 		if f.Cause.Damage == finding.RaceCondition && stale.overwrites() {
 			f.Cause.Damage = finding.LostUpdate
 		}
