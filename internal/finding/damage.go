@@ -32,3 +32,6 @@ func (d Damage) IsLike(other Damage) bool {
 	isRace := func(d Damage) bool { return d == LostUpdate || d == RaceCondition }
 	return d == other || isRace(d) && isRace(other)
 }
+
+// blocks reports whether something waits forever, or is never released.
+func (d Damage) blocks() bool { return d == Hung || d == Leaked || d == Deadlocked }

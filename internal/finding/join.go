@@ -49,6 +49,8 @@ func (c Cause) Joins(other Cause) bool {
 	switch {
 	case c.Damage.IsLike(other.Damage) && overlap(c.Places, other.Places):
 		return true
+	case c.Trigger == Race && c.Root == "" && c.Outage != other.Outage && (c.Damage.blocks() || other.Damage.blocks()):
+		return false // a burst that hangs also has the stale reads of unrelated races
 	case c.Trigger == Race && c.IsOfFields() && len(c.Places) > 0 && len(other.Places) > 0 && !c.sharesField(other):
 		return overlap(c.Places, other.Places) // one hold can open the windows of two races
 	case c.Explains(other):

@@ -54,7 +54,7 @@ func (s *Summary) verdict() string {
 }
 
 func (s *Summary) allRuns() int {
-	runs := s.Runs + s.NearPins + s.Sites.Runs()
+	runs := s.Runs + s.NearPins - s.SharedRuns + s.Sites.Runs()
 	if s.Scenario != nil {
 		runs += s.Scenario.Runs()
 	}

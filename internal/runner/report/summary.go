@@ -27,6 +27,7 @@ type Summary struct {
 	wrongSetups  int // number of failed runs that did not start
 	Pins         int
 	NearPins     int           // the runs that pins have made beside their own schedules; Runs lacks them
+	SharedRuns   int           // those of NearPins that the search counts too, without making them again
 	Recheck      string        // the command that tries the findings again after a fix; may be empty
 	Longest      time.Duration // real time of a seed
 	Accepted     int           // runs that have had only accepted failures

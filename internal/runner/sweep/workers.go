@@ -88,7 +88,7 @@ func (c *config) width() int {
 // askWorkers returns a worker's verdict on the next run. It returns nil if this process has to make the run.
 func (d *driver) askWorkers(r *search.Run) *verdict {
 	if r.Kind == search.Race && d.sweep.passedNearby[r.Name.String()] != nil {
-		d.summary.NearPins-- // the search counts it from now on
+		d.summary.SharedRuns++
 		return d.sweep.passedNearby[r.Name.String()]
 	}
 	if !d.mayRunElsewhere(r) {
