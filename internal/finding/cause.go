@@ -50,7 +50,7 @@ type Cause struct {
 	Damage     Damage
 	Places     []string // stand for the location; failures with a common place have the same location
 	Race       string   // names the pair and its wrong outcome, whichever side was held up
-	StaleAfter []string // has the writes that have left an entry of a cache stale in the run
+	StaleAfter []string // has the writes that have left the cache behind a wrong field stale
 }
 
 // NoError is the [Cause.Error] of an outage in which the program has reported no error.

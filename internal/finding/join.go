@@ -56,7 +56,7 @@ func (c Cause) Joins(other Cause) bool {
 	case c.Explains(other):
 		return true
 	case c.Damage == StaleCache && c.Trigger == NoFault && overlap(c.StaleAfter, other.StaleAfter):
-		return overlap(c.Fields, other.Fields) // the other run has read the same stale entries
+		return true // the same write has left the wrong read of the other run stale
 	case c.Trigger != other.Trigger || !c.IsOfFields() || !other.IsOfFields():
 		return false
 	case overlap(c.Steps, other.otherJobs()): // a further wrong field can be the work of the job that is blamed there

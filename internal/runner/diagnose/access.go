@@ -23,6 +23,7 @@ type access struct {
 	isFile       bool
 	isCommand    bool // it goes to a server that speaks neither SQL nor HTTP, such as Redis
 	at           kernel.Time
+	read         string // names the latest read of the scenario's client
 
 	// These fields are set for a statement. Only a statement to a server has a connection.
 	connection fact.Connection
@@ -70,7 +71,11 @@ func (a access) touches(other access) bool {
 // accessesOf lists the accesses of a run with a full trace.
 func accessesOf(records iter.Seq[kernel.Record]) (all accesses) {
 	senders := map[fact.Connection]access{} // of the latest request
+	var read kernel.Attr
 	for r := range records {
+		if r.Kind == "op/look" {
+			read, _ = r.Get("read")
+		}
 		known := len(all)
 		statements, _ := fact.Statements.Of(&r)
 		for _, s := range statements {
@@ -113,7 +118,7 @@ func accessesOf(records iter.Seq[kernel.Record]) (all accesses) {
 			noteOutcome(all, &r)
 		}
 		for i := known; i < len(all); i++ {
-			all[i].at = r.Time
+			all[i].at, all[i].read = r.Time, read.Text
 		}
 	}
 	return all

@@ -1,7 +1,9 @@
 package diagnose
 
 import (
+	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/hmdsefi/faultline/internal/finding"
 )
@@ -20,11 +22,13 @@ func (f *Failed) blameCache(all accesses) {
 		return
 	}
 	isPlain := f.Cause.Damage == finding.StaleCache && f.Cause.Trigger == finding.NoFault
-	for _, stale := range all.staleEntries() {
-		if write := stale.change.lines[all.pastWrappers(stale.change.lines)]; !slices.Contains(f.Cause.StaleAfter, write) {
+	for _, stale := range all.staleEntries(f.Cause.Fields) {
+		write := stale.change.lines[all.pastWrappers(stale.change.lines)]
+		if !slices.Contains(f.Cause.StaleAfter, write) {
 			f.Cause.StaleAfter = append(f.Cause.StaleAfter, write)
 		}
-		if isPlain {
+		if isPlain { // the blamed step has made the last change
+			f.Cause.StaleAfter = []string{write}
 			f.locateStaleEntry(all, stale)
 		}
 	}
@@ -43,11 +47,15 @@ func (f *Failed) locateStaleEntry(all accesses, stale staleEntry) {
 	f.Cause.Places = []string{f.Location.At.Place}
 }
 
-// staleEntries returns the entries that were stale at their last read, ordered by their changes.
-func (all accesses) staleEntries() (entries []staleEntry) {
+// staleEntries returns the stale entries that have served the last reads of some wrong fields.
+// They are ordered by their changes.
+func (all accesses) staleEntries(fields []string) (entries []staleEntry) {
 	isSeen := map[string]bool{}
 	for i, hit := range slices.Backward(all) {
 		if !hit.isCommand || hit.Changes || len(hit.Objects) == 0 || isSeen[hit.Objects[0].Name] {
+			continue
+		}
+		if !slices.ContainsFunc(fields, func(field string) bool { return strings.HasSuffix(field, " "+hit.read) }) {
 			continue
 		}
 		isSeen[hit.Objects[0].Name] = true
@@ -56,7 +64,7 @@ func (all accesses) staleEntries() (entries []staleEntry) {
 			entries = append(entries, all[:i].changesBehind(fill)...)
 		}
 	}
-	slices.SortStableFunc(entries, func(a, b staleEntry) int { return int(a.change.at - b.change.at) })
+	slices.SortStableFunc(entries, func(a, b staleEntry) int { return cmp.Compare(a.change.at, b.change.at) })
 	return entries
 }
 

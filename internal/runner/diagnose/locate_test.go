@@ -24,6 +24,7 @@ func parseAccesses(text string) (all accesses) {
 			by:        actor{task: int(words[0][0])},
 			lines:     words[3:],
 			at:        kernel.Time(len(all)),
+			read:      "GET /",
 			isCommand: table == "cache",
 		})
 	}
@@ -65,7 +66,7 @@ func TestLocationOfAStaleCache(t *testing.T) {
 		"2 w cache redis:2 order:2, 3 r cache list:0": "",
 	} {
 		f := new(Failed)
-		f.Cause.Damage = finding.StaleCache
+		f.Cause.Damage, f.Cause.Fields = finding.StaleCache, []string{"stock in GET /"}
 		if f.blameCache(parseAccesses(fill + rest)); placesOf(f.Location) != want {
 			t.Errorf("after %q the location is %q, want %q", rest, placesOf(f.Location), want)
 		}

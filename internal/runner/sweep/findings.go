@@ -133,7 +133,7 @@ func (s *sighting) heading() *report.Heading {
 	b := failure.KeyOf(s.failure).Breach
 	switch {
 	case s.Error != "" && s.Cause.Exit != "" && !strings.Contains(message, s.Error):
-		message = "the service does not start: " + s.Error
+		message = "the system does not start: " + s.Error
 	case b == nil && s.failure.Kind == failure.KindStartup:
 		message = "the system does not start: " + message
 	case b == nil:
