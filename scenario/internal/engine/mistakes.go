@@ -76,6 +76,9 @@ func (l *learner) checkPlainRun(x *run.Result) error {
 		if i := slices.IndexFunc(answers, func(a *answer) bool { return a.mistake != "" || a.Reason == judge.RateLimited }); i >= 0 {
 			return refusalError(read, answers[i], "", x)
 		}
+		if last := answers[len(answers)-1]; read.replica > 0 && last.IsMissing() {
+			return refusalError(read, last, "from the replica "+read.replicaName+", without any fault; correct its address", x)
+		}
 		if read.replica == 0 && !slices.ContainsFunc(answers, (*answer).OK) {
 			last, advice := answers[len(answers)-1], "correct the read"
 			if last.header.Get("Location") != "" {

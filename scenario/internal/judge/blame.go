@@ -117,7 +117,11 @@ func (j *judge) likeNeitherOrder(got *Reading) *Failure {
 	}
 	switch {
 	case len(inOrder) == 0 || len(reversed) == 0: // The state fits only an order that refuses a step.
-		details = comparedWith("the order with these responses", slices.Concat(inOrder, reversed))
+		refused := race[0]
+		if len(inOrder) == 0 && !race.has(RoleJob) {
+			refused = race[1]
+		}
+		details = comparedWith("an order in which "+refused.Answer.Request+" succeeds", slices.Concat(inOrder, reversed))
 	case race.isDouble() || list(inOrder) == list(reversed):
 		details = comparedWith("one step after the other", inOrder)
 	}

@@ -69,5 +69,5 @@ func TestTwoUsersGetOneSeat(t *testing.T) {
 }
 
 func TestSecondReplicaMustWork(t *testing.T) {
-	findings.Run(t, "TestSeat", "REPLICAS=http://app http://app:81").Expect(t, true, `refused.* from the second replica`)
+	findings.Run(t, "TestSeat", "REPLICAS=http://app http://app:81").Expect(t, true, `refused.* from the replica`)
 }
