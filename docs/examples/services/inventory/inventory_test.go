@@ -24,7 +24,7 @@ func TestInventory(t *testing.T) {
 	if os.Getenv("RACY") != "" {
 		onConflict = codes.Internal
 	}
-	scenario.Run(t, faultline.Options{Seeds: 1}, func(w *faultline.World, s *scenario.Scenario) {
+	scenario.Run(t, faultline.Options{Seeds: 20}, func(w *faultline.World, s *scenario.Scenario) {
 		w.GoServer("inventory", func(*faultline.Node) { serve(&server{onConflict: onConflict}) })
 		w.Faults(nil) // The counts are only in memory.
 
