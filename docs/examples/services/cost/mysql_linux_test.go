@@ -4,7 +4,7 @@ import (
 	"database/sql"
 	"fmt"
 	"os"
-	"runtime/debug"
+	"runtime"
 	"strconv"
 	"strings"
 	"testing"
@@ -64,23 +64,30 @@ func TestMySQLCost(t *testing.T) {
 	}
 	const runs = 50
 	costOf(onMySQL, runs)
-	early := liveMemory()
+	early := liveMemory(t)
 	cost := costOf(onMySQL, 9*runs)
-	late := liveMemory()
+	late := liveMemory(t)
 	costOf(onPostgres, 1)
 	baseline := costOf(onPostgres, 3*runs)
 	t.Logf("a run takes %v of CPU time, and %v on PostgreSQL: %.2f", cost, baseline, float64(cost)/float64(baseline))
-	t.Logf("the processes have %d MB after %d runs, and %d MB after %d", early>>20, runs, late>>20, 10*runs)
 	if cost > 2*baseline || late > early+early/10 {
 		t.Error("a run may cost twice as much as on PostgreSQL, and the memory may not grow")
 	}
 }
 
-// liveMemory returns the bytes that this process and its descendants use.
-func liveMemory() int {
-	debug.FreeOSMemory()
-	time.Sleep(time.Second) // the server of the last run exits
-	return treeMemory(strconv.Itoa(os.Getpid()))
+// liveMemory returns the bytes of this process's live heap and stacks, and the bytes of its servers.
+func liveMemory(t *testing.T) int {
+	runtime.GC()
+	runtime.GC() // it frees what finalizers and pools have kept
+	var stats runtime.MemStats
+	runtime.ReadMemStats(&stats)
+	time.Sleep(3 * time.Second) // the server of the last run exits
+	own, servers := int(stats.HeapAlloc+stats.StackInuse), 0
+	for _, child := range childrenOf(strconv.Itoa(os.Getpid())) {
+		servers += treeMemory(child)
+	}
+	t.Logf("the test has %d kB, and its servers have %d kB", own>>10, servers>>10)
+	return own + servers
 }
 
 func treeMemory(pid string) (sum int) {
