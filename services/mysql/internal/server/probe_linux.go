@@ -57,6 +57,7 @@ func probeProcess(p *Process) (values string, _ error) {
 		{"DO SLEEP(2)", Sleeping, 0},
 		{"DO GET_LOCK('l', 2)", OtherLock, 0},
 		{"DELETE FROM p.t WHERE id = 1", RowLock, wire.LockWaitTimeout},
+		statementTimeouts[p.Product],
 		{"INSERT INTO p.t VALUES (2)", Committing, 0},
 	} {
 		if err := step.run(b, a.session.ConnectionID); err != nil {
@@ -83,6 +84,12 @@ type probeStep struct {
 	sql         string
 	state       State
 	errorNumber int
+}
+
+// statementTimeouts has a statement for each product whose own timeout ends its wait for a lock.
+var statementTimeouts = map[string]probeStep{
+	MySQL:   {"SELECT /*+ MAX_EXECUTION_TIME(500) */ * FROM p.t FOR SHARE", RowLock, 3024},
+	MariaDB: {"SET STATEMENT max_statement_time = 0.5 FOR SELECT * FROM p.t FOR UPDATE", RowLock, 1969},
 }
 
 func (step probeStep) run(c *Client, holder int64) error {

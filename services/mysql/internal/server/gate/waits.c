@@ -162,13 +162,25 @@ int64_t timer_deadline(struct thread *owner) {
 	return t ? t->deadline : NEVER;
 }
 
-// fire_timer sends the signal of a thread's timer. It returns false if the timer is not due.
+static void *notify_in_thread(void *timer) {
+	struct sigevent event = ((struct timer *)timer)->event;
+	event.sigev_notify_function(event.sigev_value);
+	return NULL;
+}
+
+// fire_timer delivers the event of a thread's timer. It returns false if the timer is not due.
 bool fire_timer(struct thread *owner) {
 	struct timer *t = timer_of(owner);
 	if (!t || t->deadline > monotonic_time) return false;
 	t->owner = NULL;
-	t->is_pending = true;
-	wake(&timers, INT32_MAX);
+	if (t->event.sigev_notify == SIGEV_THREAD) {
+		pthread_t handle;
+		pthread_create(&handle, NULL, notify_in_thread, t);
+		pthread_detach(handle);
+	} else {
+		t->is_pending = true;
+		wake(&timers, INT32_MAX);
+	}
 	return true;
 }
 
