@@ -49,7 +49,11 @@ func writeTestSummary(w io.Writer, request *existing.Request, result *existing.R
 	writeAdviceOnAccepting(w, causes, request.Accept)
 	for _, o := range result.Outcomes {
 		if o.Covered != "" {
-			writeLine(w, "faultline: %s %s: %s", o.Package, o.Test, o.Covered)
+			lines := strings.Split(o.Covered, "\n")
+			writeLine(w, "faultline: %s %s: %s", o.Package, o.Test, lines[0])
+			for _, line := range lines[1:] {
+				writeLine(w, "    %s", line)
+			}
 		}
 	}
 	fmt.Fprint(w, coverageLine(result.Outcomes))

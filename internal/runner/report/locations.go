@@ -12,6 +12,12 @@ import (
 // locationsOf returns the lines of a finding with their code.
 func locationsOf(l finding.Location) (list []artifact.Location) {
 	for _, line := range l.Lines() {
+		if last := len(list) - 1; last >= 0 && list[last].Source.Place == line.Place { // one line is both sides
+			if list[last].Role != string(line.Role) {
+				list[last].Role += ", " + string(line.Role)
+			}
+			continue
+		}
 		source := artifact.Source{Place: line.Place, Function: line.Function}
 		quote(&source, line.File, line.Number)
 		list = append(list, artifact.Location{Role: string(line.Role), Line: line.Number, Source: source})

@@ -46,7 +46,7 @@ func TestLastScreen(t *testing.T) {
   1  stale cache  service/order.go:7  POST /orders leaves the old stock [+1 related]
   2  outage                           \x1b[2J a long error a long error a long error a long error a long
                                       error a long error
-not tried yet: 2 of 6 pairs of steps and 8 bursts
+not tried yet: 2 of 6 pairs of steps and 8 bursts; at least 10 runs in all
 more time finishes the search
 report: DIR/index.html
 after a fix: faultline recheck DIR
@@ -60,8 +60,8 @@ if a fix must wait: faultline test --accept
 func TestPassWithAcceptedFailures(t *testing.T) {
 	s := shopSummary()
 	s.Findings, s.Accepted = nil, 3
-	const want = "no new findings in 435 runs; 3 runs had accepted failures; " +
-		"tried: 4 of 6 pairs of steps, 20 random seeds and 2 pins (15 runs); not tried yet: "
+	const want = "no new findings in 435 runs; 3 runs had accepted failures\n" +
+		"tried: 4 of 6 pairs of steps, 20 random seeds and 2 pins (15 runs)\nnot tried yet: "
 	if got := s.ScenarioPass(); !strings.HasPrefix(got, want) {
 		t.Errorf("got %q, want it to begin with %q", got, want)
 	}

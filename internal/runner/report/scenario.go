@@ -105,7 +105,9 @@ func triedLine(tried []artifact.Tried) string {
 // progressLines says what a search has left, and how to finish it.
 func progressLines(tried []artifact.Tried, runsLeft int, progress string) (lines []string) {
 	switch untried := listShares(tried, func(t artifact.Tried) int { return t.All - t.Begun }); {
-	case untried != "":
+	case untried != "" && runsLeft > 0: // the cases that have begun have runs left too
+		lines = append(lines, fmt.Sprintf("not tried yet: %s; at least %s in all", untried, human.Plural(runsLeft, "run")))
+	case untried != "": // their faults did not fire
 		lines = append(lines, "not tried yet: "+untried)
 	case runsLeft > 0:
 		lines = append(lines, "not tried yet: "+human.Plural(runsLeft, "run")+" with other faults and timings")

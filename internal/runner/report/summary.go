@@ -142,12 +142,12 @@ func (s *Summary) hasRun() bool {
 
 func (s *Summary) hasFailed() bool { return s.Failed > 0 || len(s.Failures)+len(s.Findings) > 0 }
 
-// ScenarioPass returns the line that says what a scenario has covered. It is empty after a failure, and for other tests.
+// ScenarioPass returns the lines that say what a scenario has covered. It is empty after a failure, and for other tests.
 func (s *Summary) ScenarioPass() string {
 	if s.Scenario == nil || s.hasFailed() {
 		return ""
 	}
-	return strings.Join(s.scenarioLines(), "; ")
+	return strings.Join(s.scenarioLines(), "\n")
 }
 
 // line returns a line about the whole sweep. A scenario has a few.
