@@ -3,6 +3,7 @@ package engine
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
@@ -127,22 +128,30 @@ func (m *model) unseenJobs() string {
 	return fmt.Sprintf("a job that takes more than %v may go unseen, because %s", m.watchedFor, artifact.Visible(m.watchCut))
 }
 
+// warnings says what the user should change. Everything else belongs to [model.limits].
 func (m *model) warnings() []string {
 	blind, _ := m.idleReads()
-	var cutWatch string
-	if m.watchCut == neverIdle {
-		cutWatch = fmt.Sprintf("%s; slow down %s in the test, or raise Options.MaxEvents", m.unseenJobs(), m.poller)
-	}
 	return nonEmpty(
-		cutWatch,
-		listOf("these timers did not race with the steps, because the service polls too often to wait for them", m.unraced),
+		m.pollingWarning(),
 		listOf("a step changes these fields on only one replica; if they are no statistics, the other replica is stale",
 			slices.Compact(slices.Sorted(slices.Values(namesOf(m.spec.Local))))),
 		listOf("no read can see these steps, so add a Read that shows them", m.unseenSteps()),
 		listOf("these reads show nothing that can be compared, so let them return plain data that a step changes", blind),
-		listOf("steps change these numbers and a clean restart resets them, so they count as statistics and are not compared",
-			namesOf(m.statistics)),
+		listOf("steps change these numbers and a clean restart resets them, so store them if they must be durable; "+
+			"they count as statistics and are not compared", namesOf(m.statistics)),
 	)
+}
+
+// pollingWarning names all that a busy service keeps the search from seeing, or returns "".
+func (m *model) pollingWarning() string {
+	var cause string
+	switch {
+	case m.watchCut == neverIdle:
+		cause = fmt.Sprintf("%s; slow down %s in the test, or raise Options.MaxEvents", m.unseenJobs(), m.poller)
+	case len(m.unraced) > 0:
+		cause = "the service polls too often to wait for its long timers; slow down its polling in the test"
+	}
+	return strings.Join(nonEmpty(cause, listOf("these timers did not race with the steps", m.unraced)), "; ")
 }
 
 // unseenSteps returns the names of the steps that change nothing that is compared.

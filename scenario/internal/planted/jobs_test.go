@@ -134,7 +134,7 @@ func TestPollerHidesADailyJob(t *testing.T) {
 			every(50*time.Millisecond, func() {})
 			every(24*time.Hour, func() {})
 		},
-		fixed: `never idle; slow down its polling in the test.*\n.*did not race with the steps.*the timer of 24h0m0s at jobs_test.go`,
+		fixed: `never idle; slow down its polling in the test.*did not race with the steps.*the timer of 24h0m0s at jobs_test.go`,
 	}.check(t)
 }
 
