@@ -29,7 +29,7 @@ func (s *SVG) Inline(id, role, title string) string {
 
 // Printf adds a line of markup.
 func (s *SVG) Printf(format string, args ...any) {
-	fmt.Fprintf(s, format, args...)
+	fmt.Fprintf(&s.Builder, format, args...)
 	s.WriteByte('\n')
 }
 

@@ -36,7 +36,7 @@ func (p *page) printf(format string, args ...any) {
 			escaped[i] = draw.Paragraphs(strings.ReplaceAll(fmt.Sprint(arg), "\t", "    "))
 		}
 	}
-	fmt.Fprintf(p, format, escaped...)
+	fmt.Fprintf(&p.Buffer, format, escaped...)
 }
 
 // Page returns the page. It loads nothing, and only its buttons for copying need a script.
