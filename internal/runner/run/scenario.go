@@ -21,8 +21,6 @@ type Scenario struct {
 	Suspect string `json:"-"`
 	// HasHungUp says that the customer has hung up on a request by itself, which no schedule shows.
 	HasHungUp bool `json:"-"`
-	// IsPartlyLost says that the blamed step has succeeded, and has only some of its effects.
-	IsPartlyLost bool `json:"-"`
 	// OtherJobs has the jobs that have run during a race, apart from the job that is blamed.
 	OtherJobs []string `json:"-"`
 }

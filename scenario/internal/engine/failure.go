@@ -83,7 +83,7 @@ func (s *Scenario) reworded(f *judge.Failure, nameOf func(*Step) string) *kernel
 func (p *player) result(at *run.AtSites) run.Scenario {
 	result := run.Scenario{SharedWork: sharedWork{}, HasHungUp: p.system.hasHungUp}
 	if p.failure != nil {
-		result.IsPartlyLost, result.OtherJobs = p.failure.IsPartlyLost, p.failure.OtherJobs
+		result.OtherJobs = p.failure.OtherJobs
 	}
 	for _, key := range append(p.used, modelWork) {
 		result.SharedWork[key] = p.model.referenceWork[key]
