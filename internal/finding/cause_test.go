@@ -157,3 +157,13 @@ func TestJobsThatAreDueTogether(t *testing.T) {
 		t.Error("the entry of one job covers another job")
 	}
 }
+
+func TestOutageJoinsTheServerErrorOfARace(t *testing.T) {
+	lasting := Cause{Trigger: Race, Damage: Outage, Outage: "GET /: 500", Error: NoError}
+	if !lasting.Joins(Cause{Trigger: Race, Damage: ServerError, Outage: lasting.Outage}) {
+		t.Error("the same error is a second finding")
+	}
+	if lasting.Joins(Cause{Trigger: Race, Damage: Outage, Outage: lasting.Outage, Error: "the disk is full"}) {
+		t.Error("an outage with another error is the same finding")
+	}
+}

@@ -55,6 +55,8 @@ func (c Cause) Joins(other Cause) bool {
 		return overlap(c.Places, other.Places) // one hold can open the windows of two races
 	case c.Explains(other):
 		return true
+	case c.Trigger == Race && other.Trigger == Race && shared(c.Outage, other.Outage) && !other.NeedsError():
+		return true // one race gets an error once, and another race makes the same error last
 	case c.Damage == StaleCache && c.Trigger == NoFault && overlap(c.StaleAfter, other.StaleAfter):
 		return true // the same write has left the wrong read of the other run stale
 	case c.Trigger != other.Trigger || !c.IsOfFields() || !other.IsOfFields():

@@ -50,6 +50,9 @@ func (x *Test) Source() ([]byte, error) {
 	if s.Quiet > 0 {
 		body.line("Quiet: %s,", body.duration(s.Quiet))
 	}
+	if s.Trial != "" {
+		body.line("Trial: %q,", s.Trial)
+	}
 	if s.Revision > 0 {
 		body.line("Revision: %d,", s.Revision)
 	}

@@ -9,9 +9,9 @@ import (
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/finding"
-	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/describe"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
