@@ -123,14 +123,14 @@ func (j *judge) checkLoad(l *Load) *Failure {
 	switch line, _ := l.Growing(); {
 	case l.Leaks():
 		f.Message, f.Outage = l.describeLeak(line), line.Cause()
-	case l.Stuck == nil || j.isUsualForRepeat(l.Stuck):
+	case l.Stuck == nil:
 		if l.IsAfterFault {
 			for _, h := range l.Left.Beyond(l.Samples[0]) {
 				j.tolerate(unconfirmedLeak, h.Line, leakTexts[h.Resource].name)
 			}
 		}
 		return nil
-	case l.Stuck.Reason == RateLimited:
+	case l.Stuck.Reason == RateLimited, j.isUsualForRepeat(l.Stuck):
 		j.tolerate(quota, l.Stuck.Request, l.Stuck.brief())
 		return nil
 	default:

@@ -71,3 +71,9 @@ func TestEverythingEnds(t *testing.T) {
 		c.want.verify(t, name, Check(newSpec(nil), afterPaying(c.probe)))
 	}
 }
+
+func TestStepThatIsNeverServedTwiceIsAWarning(t *testing.T) {
+	busy := answer("pay", "503")
+	s := newSpec(func(s *Spec) { s.endsWith(Repeating(pay), busy) })
+	want{"", "a slot that is never freed"}.verify(t, "503", Check(s, counted(&Load{Stuck: busy})))
+}

@@ -240,7 +240,7 @@ var tolerances = [...]struct {
 		format:   "%s has not come back to its timer; %s",
 	},
 	quota: {
-		what:     "A request is rate limited long after many repeats.",
+		what:     "Long after many repeats, a request is rate limited, or is turned away as its first repeat is.",
 		reason:   "That may be a quota.",
 		severity: Warning,
 		format: "%s keeps getting %s long after many requests; that is right for a quota, and wrong " +
