@@ -126,7 +126,7 @@ func TestExitsAreCounted(t *testing.T) {
 		t.Errorf("n1 has exited at %q", at)
 	}
 	exits[0].At = ""
-	if want := (simgo.Exit{Node: "n1", Code: 7, Times: 3, Started: kernel.Time(2 * time.Second)}); exits[0] != want {
+	if want := (simgo.Exit{Node: "n1", Code: 7, Times: 3, Last: kernel.Time(2 * time.Second), Started: kernel.Time(2 * time.Second)}); exits[0] != want {
 		t.Errorf("got %+v, want %+v", exits[0], want)
 	}
 	if e := exits[1]; e.Node != "n2" || e.Code != 0 || e.At != "" || e.Times != 1 || e.First < kernel.Time(time.Second) {

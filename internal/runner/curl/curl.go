@@ -4,7 +4,6 @@ package curl
 import (
 	"encoding/base64"
 	"fmt"
-	"net/http"
 	"net/url"
 	"slices"
 	"strings"
@@ -12,6 +11,9 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/human"
 )
+
+// Package faultline must not depend on net/http, which every test would then have to link.
+const methodGet, methodHead = "GET", "HEAD"
 
 // AddCommands sets the command of each HTTP request. A request whose body was cut gets none,
 // because its command would send another request.
@@ -67,9 +69,9 @@ func command(e *artifact.Exchange, base, target string) string {
 func flags(e *artifact.Exchange, target string) string {
 	text := "-i"
 	switch {
-	case e.Method == http.MethodHead:
+	case e.Method == methodHead:
 		text = "-I"
-	case e.Method != http.MethodGet || e.Request.Body != "":
+	case e.Method != methodGet || e.Request.Body != "":
 		text += " -X " + word(e.Method)
 	}
 	if strings.ContainsAny(target, "[]{}") {
