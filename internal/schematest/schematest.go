@@ -29,7 +29,7 @@ type Schema struct {
 var jsonTypes = map[reflect.Kind]string{
 	reflect.Bool:   "boolean",
 	reflect.String: "string",
-	reflect.Int64:  "integer",
+	reflect.Int:    "integer", reflect.Int64: "integer",
 	reflect.Uint64: "integer",
 }
 
