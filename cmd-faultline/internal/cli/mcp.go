@@ -10,7 +10,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/mcp"
 )
 
@@ -39,7 +38,7 @@ func (s *session) mcp(o mcpOptions) error {
 		return usagef("--timeout must be positive, and --max-bytes at least 1000")
 	}
 	if o.artifacts == "" {
-		o.artifacts = artifact.DefaultRoot()
+		o.artifacts = s.artifactsRoot()
 		if err := os.MkdirAll(o.artifacts, 0o755); err != nil {
 			return err
 		}

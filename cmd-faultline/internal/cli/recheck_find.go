@@ -28,10 +28,7 @@ type failedTest struct {
 func (s *session) lastFindings(args []string, o recheckOptions) (tests []failedTest, _ error) {
 	root, scope := cmp.Or(args...), o.within
 	if root == "" {
-		if root, _ = s.Lookup("FAULTLINE_ARTIFACTS"); root == "" || root == "off" {
-			root = artifact.DefaultRoot()
-		}
-		scope = cmp.Or(scope, ".")
+		root, scope = s.artifactsRoot(), cmp.Or(scope, ".")
 	}
 	all, err := findingsBelow(root)
 	if err != nil && (len(args) > 0 || !errors.Is(err, fs.ErrNotExist)) {
@@ -52,6 +49,14 @@ func (s *session) lastFindings(args []string, o recheckOptions) (tests []failedT
 			"or name the directory that its summary prints", root)
 	}
 	return tests, nil
+}
+
+// artifactsRoot returns the directory to which tests in this environment write their artifacts.
+func (s *session) artifactsRoot() string {
+	if root, _ := s.Lookup("FAULTLINE_ARTIFACTS"); root != "" && root != "off" {
+		return root
+	}
+	return artifact.DefaultRoot()
 }
 
 // packageIn returns the directory of the test's package, which must be within scope unless that is
