@@ -14,6 +14,7 @@ import (
 type Warning struct {
 	Text       string // the same in all runs
 	Goroutines int    // how many it is about
+	IsNote     bool   // it asks for no action
 }
 
 // Warnings returns what [Runtime.Inspect] has found, and what was found when programs exited.
@@ -172,12 +173,15 @@ func (in *inspection) failOnLocks(stuck ...*Goroutine) bool {
 }
 
 func (in *inspection) warn(format string, args ...any) {
-	r, text := in.runtime, fmt.Sprintf(format, args...)
-	if i := slices.IndexFunc(r.warnings, func(w Warning) bool { return w.Text == text }); i >= 0 {
+	in.runtime.addWarning(Warning{Text: fmt.Sprintf(format, args...), Goroutines: 1})
+}
+
+func (r *Runtime) addWarning(added Warning) {
+	if i := slices.IndexFunc(r.warnings, func(w Warning) bool { return w.Text == added.Text }); i >= 0 {
 		r.warnings[i].Goroutines++
 		return
 	}
-	r.warnings = append(r.warnings, Warning{text, 1})
+	r.warnings = append(r.warnings, added)
 }
 
 // forgetMain drops leaks that may only be due to the end of the main goroutine. Senders remain, and
@@ -280,8 +284,24 @@ func (in *inspection) reportLeaks() {
 			in.warn("connection leak: %s", g.unclosedBody())
 			continue
 		}
-		in.warn("goroutine leak: %s waits at %s forever (%s)", g.origin(), g.blocked(), g.Reason)
+		text := fmt.Sprintf("%s waits at %s forever (%s)", g.origin(), g.blocked(), g.Reason)
+		if g.isLeftOfSetup(leaks) {
+			in.runtime.addWarning(Warning{Text: "a library has left a goroutine behind: " + text, Goroutines: 1, IsNote: true})
+		} else {
+			in.warn("goroutine leak: %s", text)
+		}
 	}
+}
+
+// isLeftOfSetup reports whether a leak has no line of the user and does not grow: a library has
+// started the goroutine for the main goroutine, and only once.
+func (g *Goroutine) isLeftOfSetup(leaks []*Goroutine) bool {
+	_, isUsers := usersFrame(g.info.started)
+	isUsers = isUsers || len(linesOf(g.info.stack[:g.info.depth()], 1, isUsersFrame)) > 0
+	isTwin := func(other *Goroutine) bool {
+		return other != g && other.info.process == g.info.process && other.info.started == g.info.started
+	}
+	return g.info.fromMain && !isUsers && !slices.ContainsFunc(leaks, isTwin)
 }
 
 func describeLeaks(leaks []*Goroutine) kernel.Failure {

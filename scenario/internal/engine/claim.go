@@ -114,7 +114,7 @@ func (m *model) limits(impossible []string) []string {
 	if !hasRaceDetector {
 		lines = append(lines, "data races were not checked; run the test with -race for that")
 	}
-	if m.watchCut != neverIdle {
+	if !m.pollsTooOften() {
 		lines = append(lines, nonEmpty(m.unseenJobs())...)
 	}
 	return append(lines, m.old.limits()...)
@@ -142,11 +142,17 @@ func (m *model) warnings() []string {
 	)
 }
 
+// pollsTooOften reports whether a watch has ended early in a service that has background work. The
+// upkeep of a connection pool can end a watch too, but the user has nothing to slow down then.
+func (m *model) pollsTooOften() bool {
+	return m.watchCut == neverIdle && (m.hasTimers || m.worksAtRest)
+}
+
 // pollingWarning names all that a busy service keeps the search from seeing, or returns "".
 func (m *model) pollingWarning() string {
 	var cause string
 	switch {
-	case m.watchCut == neverIdle:
+	case m.pollsTooOften():
 		cause = fmt.Sprintf("%s; slow down %s in the test, or raise Options.MaxEvents", m.unseenJobs(), m.poller)
 	case len(m.unraced) > 0:
 		cause = "the service polls too often to wait for its long timers; slow down its polling in the test"

@@ -64,6 +64,10 @@ func (l *learner) fireTimers(s *system) (jobs []job) {
 	for _, late := range q.due {
 		l.unraced = append(l.unraced, describeTimer(late.timer))
 	}
+	if len(jobs) == 0 {
+		time.Sleep(moment) // The runtime lists no shorter timer.
+	}
+	l.worksAtRest = calls > 0 || s.visitedLines() > 0
 	l.hasTimers = l.hasTimers || len(jobs) > 0 || len(l.unraced) > 0
 	slices.SortStableFunc(jobs, func(a, b job) int {
 		return cmp.Or(a.timer.Line.Line-b.timer.Line.Line, cmp.Compare(a.timer.Length, b.timer.Length))

@@ -68,6 +68,7 @@ type model struct {
 	watchedFor  time.Duration // the length of the shortest watch that has ended early; 0 if none has
 	watchCut    string        // why that watch has ended
 	poller      string        // see watch.poller
+	worksAtRest bool          // the user's code runs or makes calls while no request comes
 }
 
 // stepModel is what is known of one step.

@@ -115,7 +115,7 @@ func (p *Set) Remark(quiet kernel.Time) {
 	}
 	p.remarkOnRefusals()
 	for _, w := range p.Runtime.Warnings() {
-		p.AddRemark(run.Remark{Times: w.Goroutines, Most: true, Text: w.Text})
+		p.AddRemark(run.Remark{Times: w.Goroutines, Most: true, Text: w.Text, IsNote: w.IsNote})
 	}
 	if quiet == 0 {
 		return
