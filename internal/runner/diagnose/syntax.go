@@ -42,7 +42,7 @@ func fileOf(place string) string {
 	if filepath.IsAbs(place) {
 		return fileIn(place)
 	}
-	return report.FileOf(place)
+	return report.UsersFileOf(place)
 }
 
 func numberIn(place string) int {

@@ -60,6 +60,37 @@ func addSources(steps []artifact.Step) {
 // FileOf returns the path of the file with a place such as store.go:170, or "" if that is not known.
 func FileOf(place string) string { return sourceAt(place, readLineTable).File }
 
+// usersFiles has the results of [UsersFileOf].
+var usersFiles sync.Map
+
+// UsersFileOf is [FileOf] for a line of the user's own code. It also finds a file outside of the
+// test's directory whose name a dependency has too, such as db.go. Accepted entries quote what
+// FileOf finds, so FileOf must not find more.
+func UsersFileOf(place string) string {
+	if file := FileOf(place); file != "" {
+		return file
+	}
+	file, isKnown := usersFiles.Load(place)
+	if !isKnown {
+		name, number, _ := strings.Cut(place, ":")
+		line, _ := strconv.Atoi(number) // no file has line 0
+		file = onlyUsersFile(framesAt(readLineTable(), name, line))
+		usersFiles.Store(place, file)
+	}
+	return file.(string)
+}
+
+// onlyUsersFile returns the file of the only frame in today's code of the user, or "".
+func onlyUsersFile(frames []runtime.Frame) string {
+	frames = slices.DeleteFunc(frames, func(f runtime.Frame) bool {
+		return strings.Contains(f.File, "@v") || strings.Contains(f.File, "/vendor/") || previous.HasFile(f.File)
+	})
+	if len(frames) != 1 {
+		return ""
+	}
+	return frames[0].File
+}
+
 // sourceAt is [readSource], but reads each place only once.
 func sourceAt(place string, lineTable func() *gosym.Table) *artifact.Source {
 	source, isRead := sources.Load(place)

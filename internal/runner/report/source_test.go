@@ -22,3 +22,15 @@ func TestReadSource(t *testing.T) {
 		}
 	}
 }
+
+func TestUsersFileComesBeforeDependencies(t *testing.T) {
+	for other, want := range map[string]string{
+		"/mod/bolt@v1.4.0/db.go":  "/shop/db.go",
+		"/shop/vendor/bolt/db.go": "/shop/db.go",
+		"/shop/cache/db.go":       "",
+	} {
+		if got := onlyUsersFile([]runtime.Frame{{File: other}, {File: "/shop/db.go"}}); got != want {
+			t.Errorf("beside %s the file is %q, want %q", other, got, want)
+		}
+	}
+}
