@@ -64,8 +64,29 @@ type File struct {
 
 // Explains is [SameCause] for a scenario: it reports whether the fix of a cause also fixes another. It has a direction,
 // because a cause never explains a failure that has a milder trigger.
-func (c Cause) Explains(other Cause) bool {
-	sharesCode := c.Trigger == other.Trigger && overlap(c.ownCode(), other.Code)
+// An accepted entry has no location, so the suspect code stands in for it.
+func (c Cause) Explains(other Cause) bool { return c.hasSymptomOf(other) || c.hasSuspectOf(other) }
+
+// hasSuspectOf reports whether the same code is under suspicion for two failures of one kind.
+func (c Cause) hasSuspectOf(other Cause) bool {
+	switch {
+	case c.Trigger != other.Trigger, c.Root != "", other.Root != "", !overlap(c.ownCode(), other.Code):
+		return false
+	case len(c.Unsynced)+len(other.Unsynced) > 0:
+		return c.losesFilesLike(other)
+	case c.Trigger == Race:
+		return true
+	}
+	return c.IsOfFields() && other.IsOfFields() && c.Promise != clearsCaches && c.breaksLike(other)
+}
+
+// losesFilesLike reports whether unsynced files do the same harm in two failures.
+func (c Cause) losesFilesLike(other Cause) bool {
+	return len(c.Unsynced) > 0 && len(other.Unsynced) > 0 && c.IsCorruption() == other.IsCorruption()
+}
+
+// hasSymptomOf reports whether another failure looks like the cause, and has no milder trigger.
+func (c Cause) hasSymptomOf(other Cause) bool {
 	switch {
 	case c.Trigger > other.Trigger:
 		return false
@@ -74,12 +95,9 @@ func (c Cause) Explains(other Cause) bool {
 	case c.Root != "":
 		return shared(c.Outage, other.Outage)
 	case len(c.Unsynced) > 0:
-		isSameHarm := len(other.Unsynced) > 0 && c.IsCorruption() == other.IsCorruption()
-		return isSameHarm && (sharesCode || overlap(c.fileNames(), other.fileNames()))
+		return c.losesFilesLike(other) && overlap(c.fileNames(), other.fileNames())
 	case len(other.Unsynced) > 0 && (c.Trigger == PowerLoss || other.IsLost):
 		return false
-	case c.Trigger == Race && sharesCode:
-		return true
 	case c.Outage != "" || other.Outage != "":
 		return c.hasOutageOf(other)
 	case c.isAlwaysWrong() && other.Trigger != Race && other.Promise != clearsCaches && c.sharesField(other):
@@ -91,7 +109,7 @@ func (c Cause) Explains(other Cause) bool {
 	case c.Promise == clearsCaches: // no line is suspect if a line is missing, so the request stands for its handler
 		return overlap(c.requests(), other.requests()) && c.agreesInFields(other)
 	}
-	return sharesCode || agree(c.Steps, other.Steps) && c.agreesInFields(other)
+	return agree(c.Steps, other.Steps) && c.agreesInFields(other)
 }
 
 func (c Cause) hasOutageOf(other Cause) bool {

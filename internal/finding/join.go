@@ -47,18 +47,14 @@ func joinDirections[T any](groups [][]T, causeOf func(T) Cause) (joined [][]T) {
 // harm at the same location, or it has the same symptom.
 func (c Cause) Joins(other Cause) bool {
 	switch {
-	case c.Damage.IsLike(other.Damage) && overlap(c.Places, other.Places):
-		return true
-	case c.Trigger == Race && c.Root == "" && c.Outage != other.Outage && (c.Damage.blocks() || other.Damage.blocks()):
-		return false // a burst that hangs also has the stale reads of unrelated races
-	case c.Trigger == Race && c.IsOfFields() && len(c.Places) > 0 && len(other.Places) > 0 && !c.sharesField(other):
-		return overlap(c.Places, other.Places) // one hold can open the windows of two races
-	case c.Explains(other):
+	case c.hasLocationOf(other), c.hasSymptomOf(other):
 		return true
 	case c.Trigger == Race && other.Trigger == Race && shared(c.Outage, other.Outage) && !other.NeedsError():
 		return true // one race gets an error once, and another race makes the same error last
 	case c.Damage == StaleCache && c.Trigger == NoFault && overlap(c.StaleAfter, other.StaleAfter):
-		return true // the same write has left the wrong read of the other run stale
+		// The same write has left the wrong read of the other run stale. But a read that races
+		// with a write can fill the cache with old data even after the invalidation is added.
+		return other.Promise != leavesNoTrace
 	case c.Trigger != other.Trigger || !c.IsOfFields() || !other.IsOfFields():
 		return false
 	case overlap(c.Steps, other.otherJobs()): // a further wrong field can be the work of the job that is blamed there
@@ -67,6 +63,19 @@ func (c Cause) Joins(other Cause) bool {
 	// How much of a step is lost depends only on the moment of the fault.
 	isSameLoss := c.Damage == LostWrite && other.Damage == LostWrite
 	return isSameLoss && overlap(c.Steps, other.Steps) && overlap(c.Fields, other.Fields)
+}
+
+// hasLocationOf reports whether two failures do the same kind of harm at the same location. The
+// harm of one race depends on its rival, so races differ only in whether they block.
+func (c Cause) hasLocationOf(other Cause) bool {
+	if c.Damage.blocks() != other.Damage.blocks() {
+		return false
+	}
+	if len(c.Places) == 0 || len(other.Places) == 0 {
+		return c.hasSuspectOf(other)
+	}
+	areRaces := c.Trigger == Race && other.Trigger == Race
+	return overlap(c.Places, other.Places) && (areRaces || c.Damage.IsLike(other.Damage))
 }
 
 // These words begin the lines of [Cause.Evidence] that are no items of [Cause.Code].

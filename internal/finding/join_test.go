@@ -33,22 +33,31 @@ func TestGroupsByLocationAndHarm(t *testing.T) {
 	}
 	dataRace := func(lines ...string) Cause { return Cause{Outage: fmt.Sprint(lines)}.at(RacyAccess, lines...) }
 	held := func(field string) Cause { return broken(Race, "a", field, "hold") }
+	afterUpdate := func(trigger Trigger, promise, field string) Cause {
+		c := broken(trigger, "a", field, "").of(promise).at(StaleCache, field)
+		c.StaleAfter = []string{"update"}
+		return c
+	}
+	neverCleared := afterUpdate(NoFault, clearsCaches, "n")
 	const one, two = "[[0 1]]", "[[0] [1]]"
 	for name, c := range map[string]struct {
 		causes []Cause
 		want   string
 	}{
-		"one helper":           {[]Cause{a.at(LostWrite, "commit"), b.at(LostWrite, "commit")}, one},
-		"another harm":         {[]Cause{a.at(LostWrite, "commit"), b.at(Duplicate, "commit")}, two},
-		"another line":         {[]Cause{a.at(LostWrite, "commit"), b.at(LostWrite, "send")}, two},
-		"no line":              {[]Cause{a.at(LostWrite), b.at(LostWrite)}, two},
-		"a repeat and a loss":  {[]Cause{a.wrong(Repeated), a.wrong(Missing)}, two},
-		"two crash loops":      {[]Cause{crashLoop("dirty", "main"), crashLoop("damaged", "main")}, two},
-		"a hang beside a race": {[]Cause{held("n").at(LostUpdate, "x"), held("").down("pool").at(Hung, "y")}, two},
-		"two races at a hold":  {[]Cause{held("n").at(LostUpdate, "x"), held("m").at(LostUpdate, "y")}, two},
-		"data races":           {[]Cause{dataRace("x", "y"), dataRace("y", "z"), dataRace("v", "w")}, "[[0 1] [2]]"},
-		"both directions":      {[]Cause{race("a", "ab"), race("b", "ab"), race("a", "aa")}, "[[0 2 1]]"},
-		"a bug on each side":   {[]Cause{race("a", "ab"), race("b", "ab"), race("a", "aa"), race("b", "bb")}, "[[0 2] [1 3]]"},
+		"one helper":            {[]Cause{a.at(LostWrite, "commit"), b.at(LostWrite, "commit")}, one},
+		"another harm":          {[]Cause{a.at(LostWrite, "commit"), b.at(Duplicate, "commit")}, two},
+		"another line":          {[]Cause{a.at(LostWrite, "commit"), b.at(LostWrite, "send")}, two},
+		"no line":               {[]Cause{a.at(LostWrite), b.at(LostWrite)}, two},
+		"a repeat and a loss":   {[]Cause{a.wrong(Repeated), a.wrong(Missing)}, two},
+		"two crash loops":       {[]Cause{crashLoop("dirty", "main"), crashLoop("damaged", "main")}, two},
+		"a hang beside a race":  {[]Cause{held("n").at(LostUpdate, "x"), held("").down("pool").at(Hung, "y")}, two},
+		"two races at a hold":   {[]Cause{held("n").at(LostUpdate, "x"), held("m").at(LostUpdate, "y")}, two},
+		"two harms of one race": {[]Cause{held("n").at(LostUpdate, "x"), held("m").at(Duplicate, "x")}, one},
+		"behind a stale cache":  {[]Cause{neverCleared, afterUpdate(Kill, isWhole, "m")}, one},
+		"a race to fill it":     {[]Cause{neverCleared, afterUpdate(Race, leavesNoTrace, "m")}, two},
+		"data races":            {[]Cause{dataRace("x", "y"), dataRace("y", "z"), dataRace("v", "w")}, "[[0 1] [2]]"},
+		"both directions":       {[]Cause{race("a", "ab"), race("b", "ab"), race("a", "aa")}, "[[0 2 1]]"},
+		"a bug on each side":    {[]Cause{race("a", "ab"), race("b", "ab"), race("a", "aa"), race("b", "bb")}, "[[0 2] [1 3]]"},
 	} {
 		indexes := []int{0, 1, 2, 3}[:len(c.causes)]
 		if got := GroupCauses(indexes, func(i int) Cause { return c.causes[i] }); fmt.Sprint(got) != c.want {
