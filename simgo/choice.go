@@ -167,6 +167,7 @@ type choices struct {
 	inLibrary bool          // a given choice may be in the standard library
 	notable   []string      // in words, those of the last event that its record tells
 	switches  []fact.Switch // the same as values
+	stalled   []fact.Stall  // has the stacks of the stalls among them, in a replay
 }
 
 // point is where a choice is made.
@@ -226,6 +227,10 @@ func (c *choices) record(n *kernel.Node, d *choice, task fact.Task) {
 		made := kernel.Choice{Point: pointName(n, d.kind), Value: int64(d.value)}
 		decision := switchOf(made, origin)
 		decision.For = task
+		if d.kind == chooseStall && c.replay {
+			stall := fact.Stall{Choice: of, Goroutine: origin.Goroutine, Length: decision.Stall, Lines: d.stalledLines()}
+			c.stalled = append(c.stalled, stall)
+		}
 		c.notable, c.switches = append(c.notable, Describe(made, origin)), append(c.switches, decision)
 	}
 }
@@ -237,6 +242,10 @@ func (c *choices) annotate() {
 		c.sim.Annotate("interleaving", strings.Join(c.notable, "; "))
 		fact.Switches.Add(c.sim, c.switches)
 		c.notable, c.switches = c.notable[:0], nil
+	}
+	if len(c.stalled) > 0 {
+		fact.Stalls.Add(c.sim, c.stalled)
+		c.stalled = nil
 	}
 }
 

@@ -111,6 +111,19 @@ func (d *choice) origin() Origin {
 	return o
 }
 
+// stalledLines returns the user's lines on the stack of a goroutine that the choice has just stalled.
+func (d *choice) stalledLines() (lines []string) {
+	for _, g := range goroutineInfos(d.process, true) {
+		if g.ordinal == d.ordinal && g.delayed {
+			for _, line := range linesOf(g.stack[:g.depth()], len(g.stack), isUsersFrame) {
+				lines = append(lines, line.String())
+			}
+			break
+		}
+	}
+	return lines
+}
+
 // isInSync reports whether a frame is in package sync or sync/atomic.
 func isInSync(f runtime.Frame) bool {
 	pkg, _, _ := strings.Cut(f.Function, ".")

@@ -36,6 +36,8 @@ const (
 	By Key[Goroutine] = prefix + "by"
 	// Switches are the notable decisions of the scheduler in an event. They are on go/turns and node/boot.
 	Switches Key[[]Switch] = prefix + "switches"
+	// Stalls are the goroutines that a replay has stalled in an event. They are beside [Switches].
+	Stalls Key[[]Stall] = prefix + "stalls"
 	// LockWaits are the waits of a deadlock. They are on the record fail.
 	LockWaits Key[[]LockWait] = prefix + "waits"
 	// NotFound has the stats of an event that have found no file. It is on go/turns.
@@ -178,6 +180,14 @@ type Switch struct {
 	Stall time.Duration `json:"stall,omitempty"` // how long it stalls; 0 for another decision
 	By    *Goroutine    `json:"by,omitempty"`    // the goroutine that preempts it
 	Text  string        `json:"text"`            // the decision in words, without their subject
+}
+
+// Stall says where a goroutine stalls.
+type Stall struct {
+	Choice    uint64        `json:"choice,string"` // see [kernel.Choice.Of]
+	Goroutine int           `json:"goroutine"`     // its number
+	Length    time.Duration `json:"length"`
+	Lines     []string      `json:"lines,omitempty"` // the user's lines on its stack, the innermost first
 }
 
 // LockWait is a goroutine's wait for a lock that is never unlocked.

@@ -112,7 +112,7 @@ func (f *Failed) diagnose(try triage.Try) bool {
 	case f.mayHaveOverlapped():
 		f.blameTransaction(all, report.FileOf)
 	}
-	f.locate(full, all)
+	f.locate(try, full, all)
 	f.Schedule = ScheduleOf(full, full.Failure)
 	return true
 }

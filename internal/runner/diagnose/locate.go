@@ -9,13 +9,14 @@ import (
 	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/triage"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
 )
 
 // locate finds the line to change in a recorded run. It sets the location for the report. If the
 // evidence is strong enough to join other failures, it also sets the places of the cause.
-func (f *Failed) locate(full *run.Result, all accesses) {
+func (f *Failed) locate(try triage.Try, full *run.Result, all accesses) {
 	b := failure.KeyOf(full.Failure).Breach
 	f.explainOutage(full, all)
 	switch {
@@ -25,7 +26,7 @@ func (f *Failed) locate(full *run.Result, all accesses) {
 	case b == nil && f.locateCrash(full.Failure):
 	case b != nil && f.Cause.Outage != "" && f.locateWait(b.Outage):
 	case f.Cause.Trigger == finding.Race:
-		f.locateRace(full, all)
+		f.locateRace(try, full, all)
 	case f.Cause.Trigger > finding.Race:
 		f.locateFault(full, all)
 	}

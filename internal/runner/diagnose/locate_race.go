@@ -6,12 +6,13 @@ import (
 
 	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/triage"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
 // locateRace points at a stale read with its write, or else at the line that was overtaken.
-func (f *Failed) locateRace(full *run.Result, all accesses) {
+func (f *Failed) locateRace(try triage.Try, full *run.Result, all accesses) {
 	if len(f.Cause.Steps) > 0 {
 		f.Cause.Race = fmt.Sprint(full.Failure.Check, f.Cause.Deviations, f.Cause.Outage)
 	}
@@ -26,17 +27,21 @@ func (f *Failed) locateRace(full *run.Result, all accesses) {
 		f.Location = all.locationOf(failed.lines, finding.FailedStatement)
 		return
 	}
-	if held, ok := lastStrike(full); ok && len(held.stack) > 0 {
-		if f.Cause.Damage != finding.DirtyRead || !f.locateGap(all, held, finding.Overtaken) {
-			f.Location = all.locationOf(held.stack, finding.Overtaken)
-		}
-	} else if line := stalledLine(full); line != "" {
-		f.Location.At = finding.Line{Place: line, Role: finding.Overtaken}
-	}
 	// The trace has no accesses to memory. There, a number or a list that falls short is the only sign.
 	isNoLoss := func(d kernel.Deviation) bool { return d.How != finding.TooLow && d.How != finding.Missing }
 	if seen := f.Cause.Deviations; f.Cause.Damage == finding.RaceCondition && len(seen) > 0 && !slices.ContainsFunc(seen, isNoLoss) {
 		f.Cause.Damage = finding.LostUpdate
+	}
+	held, _ := lastStrike(full)
+	isHeld := len(held.stack) > 0
+	usesStorage := slices.ContainsFunc(all.ofBlamedSteps(full), func(a access) bool { return len(a.Objects) > 0 })
+	switch {
+	case isHeld && f.Cause.Damage == finding.DirtyRead && f.locateGap(all, held, finding.Overtaken):
+	case (!isHeld || !usesStorage) && f.locateInMemory(try, full, all):
+	case isHeld:
+		f.Location = all.locationOf(held.stack, finding.Overtaken)
+	default:
+		f.Location.At = finding.Line{Place: stalledLine(full), Role: finding.Overtaken}
 	}
 }
 

@@ -1,6 +1,7 @@
 package diagnose
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -108,5 +109,28 @@ func TestErrorOfAnExit(t *testing.T) {
 		if got := stableError(lastWords(logs, simgo.Exit{})); got != want {
 			t.Errorf("%q has the error %q, want %q", output, got, want)
 		}
+	}
+}
+
+func TestWindowOfARace(t *testing.T) {
+	// Each character is a visit. A stall fails at x, and has failed first at X.
+	for visits, want := range map[string]string{
+		"..X.":        "2 2 true",
+		"x.xXxx.x":    "2 5 true",
+		"xXx":         "0 2 true",
+		".Xxxxxxxxxx": "1 9 false",
+	} {
+		fails := func(i int) bool { return visits[i] != '.' }
+		if got := fmt.Sprint(windowAround(strings.Index(visits, "X"), len(visits), fails)); got != want {
+			t.Errorf("%s has the window %s, want %s", visits, got, want)
+		}
+	}
+}
+
+func TestRaceWithoutAHoldIsAtTheLongestPause(t *testing.T) {
+	at := func(goroutine int, time kernel.Time) visit { return visit{goroutine: goroutine, resumes: time} }
+	own, overtaken := aroundLongestPause([]visit{at(1, 1), at(1, 2), at(2, 40), at(2, 41), at(1, 50), at(1, 51)})
+	if len(own) != 4 || overtaken != 2 {
+		t.Errorf("got visit %d of %v, want the third visit of goroutine 1", overtaken, own)
 	}
 }

@@ -164,6 +164,9 @@ type Evidence struct {
 	// Exchanges returns the requests and responses of a scenario's client, if the run has a full
 	// trace. It is nil for other tests.
 	Exchanges func() []artifact.Exchange
+	// Stalls returns a stall for each line at which the leading side of a scenario's race
+	// synchronizes. It may make runs, and is nil for other tests.
+	Stalls func() []kernel.Choice
 }
 
 // Words are what it takes to describe the entries of a run's schedule.

@@ -11,6 +11,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/pins"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo"
 )
 
 // Near implements [bridge.Scenario]. A new step moves the later steps, so the times of a pin no longer fit. But its
@@ -70,6 +71,25 @@ func (m *model) nameTrial(x *run.Result) {
 			}
 		}
 		return s
+	}
+}
+
+// offerStalls sets [run.Evidence.Stalls].
+func (r *runner) offerStalls(x *run.Result) {
+	if x.System == nil {
+		return
+	}
+	x.System.Evidence.Stalls = func() (stalls []kernel.Choice) {
+		a, ok := r.model.attemptIn(x.System.Schedule())
+		if !ok {
+			return nil
+		}
+		for _, planned := range r.runsOf(a.trial) {
+			if i := slices.IndexFunc(planned.schedule.Choices, simgo.IsStall); i >= 0 && planned.Leader == a.leader {
+				stalls = append(stalls, planned.schedule.Choices[i])
+			}
+		}
+		return stalls
 	}
 }
 

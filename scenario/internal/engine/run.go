@@ -102,6 +102,7 @@ func (r *runner) Wrap(execute run.Executor) run.Executor {
 		r.deadline, r.referenceCPU = deadline, 0
 		x := r.dispatch(c)
 		r.model.nameTrial(x)
+		r.offerStalls(x)
 		x.Scenario.ReferenceCPU, x.Scenario.ReferenceRace = r.referenceCPU, r.referenceRace
 		return x
 	}

@@ -13,6 +13,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -43,6 +44,37 @@ var counter = service{
 		api.Step("POST /tip", "")
 		api.Read("GET /")
 	},
+}
+
+// Two handlers share a helper, whose window also has the lock of a metric.
+func TestRaceInMemoryHasItsReadAndItsWrite(t *testing.T) {
+	service{
+		routes: func(a *app) {
+			var metrics, whole sync.Mutex
+			totals := map[string]int{"a": 0, "b": 0}
+			get := func(key string) (n int) { a.locked(func() { n = totals[key] }); return n }
+			set := func(key string, n int) { a.locked(func() { totals[key] = n }) }
+			measure := func() { metrics.Lock(); defer metrics.Unlock() }
+			raise := func(key string) {
+				if !a.hasBug {
+					whole.Lock()
+					defer whole.Unlock()
+				}
+				old := get(key)
+				measure()
+				set(key, old+1)
+			}
+			a.HandleFunc("POST /a", func(http.ResponseWriter, *http.Request) { raise("a") })
+			a.HandleFunc("POST /b", func(http.ResponseWriter, *http.Request) { raise("b") })
+			a.show("GET /", func() any { return totals })
+		},
+		steps: func(_ *scenario.Scenario, api *scenario.API) {
+			api.Step("POST /a", "")
+			api.Step("POST /b", "")
+			api.Read("GET /")
+		},
+		bug: `lost update at:\n.*stale read +old := get.*\n.*write +set\(key(?s:.*): 1 finding in`,
+	}.check(t)
 }
 
 func TestAcceptedRaceCoversItsHandler(t *testing.T) {
