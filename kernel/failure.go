@@ -48,6 +48,7 @@ type Breach struct {
 	IsLost  bool     // the state is as it was before a step that has succeeded
 	IsRace  bool     // requests or jobs have overlapped, and would have kept the promise one at a time
 
+	Headline   string      // reports show it in place of the message's first line; may be empty
 	Damage     string      // the kind of harm, such as "lost write"
 	Deviations []Deviation // at least one for each of Fields
 	StepNames  []string    // the names that the history has for the blamed steps

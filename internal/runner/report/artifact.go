@@ -173,6 +173,9 @@ func (rep *Reporter) newArtifact(j Job, x *run.Result, f *kernel.Failure, story 
 	rep.Contain("writing the story", func() {
 		story.NeedsRestart, story.IsScenario = j.NeedsRestart, j.Heading != nil
 		steps := timeline.StorySteps(a, story)
+		if j.Heading != nil && j.Heading.Replaces != "" && f != nil {
+			steps[len(steps)-1].Text = artifact.Visible(j.Heading.Title) // the last step is the verdict
+		}
 		a.Report.Steps, a.Report.Story = steps, timeline.StoryLines(steps)
 	})
 	return a

@@ -50,7 +50,7 @@ func PlainFailureText(j Job, f *kernel.Failure, a *Saved) string {
 	var b strings.Builder
 	headline, message := failure.Headline(f), f.Message
 	if h := j.Heading; h != nil {
-		headline, message = h.String(), beyondTitle(message, h.Title)
+		headline, message = h.String(), h.beyondTitle(message)
 	}
 	b.WriteString(textPrefix + headline + "\n")
 	writeIndented(&b, message+"\n"+f.Stack)

@@ -21,11 +21,12 @@ type Heading struct {
 	Location finding.Location
 	Trigger  finding.Trigger
 	Title    string
+	Replaces string // the first line of the failure's message, if the title says it in other words
 	Advice   string // what to change; may be empty
 	IsBrief  bool   // the advice says it all, so only the artifact has the story
 }
 
-// String is like "race: two POST /pay at once end like neither of their orders".
+// String is like "race: two POST /pay at once leave total too low in GET /cart".
 func (h Heading) String() string { return h.Trigger.String() + ": " + artifact.Visible(h.Title) }
 
 func (h Heading) harm() string { return cmp.Or(string(h.Damage), "failure") }
@@ -71,7 +72,7 @@ func (f *Finding) Text(number int, text string) string {
 // write begins the text of a finding: what is wrong, what to change, and where.
 func (h Heading) write(b *strings.Builder, message string) {
 	b.WriteString(textPrefix + h.String() + "\n")
-	for _, text := range []string{beyondTitle(message, h.Title), beyondTitle(h.Advice, h.Title)} {
+	for _, text := range []string{h.beyondTitle(message), h.beyondTitle(h.Advice)} {
 		if text != "" {
 			writeIndented(b, text)
 		}
@@ -83,8 +84,8 @@ func (h Heading) write(b *strings.Builder, message string) {
 }
 
 // beyondTitle returns a message without its first line, if the title has said that line.
-func beyondTitle(message, title string) string {
-	if first, rest, _ := strings.Cut(message, "\n"); strings.Contains(title, first) {
+func (h Heading) beyondTitle(message string) string {
+	if first, rest, _ := strings.Cut(message, "\n"); first == h.Replaces || strings.Contains(h.Title, first) {
 		return rest
 	}
 	return message

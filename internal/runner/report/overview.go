@@ -20,18 +20,19 @@ import (
 
 // evidence is what the overview needs of a run that has had its report.
 type evidence struct {
-	failure *kernel.Failure
-	replay  string
-	saved   *Saved
-	faults  []string // see placesOfFaults
-	when    string   // see circumstanceOf
+	failure  *kernel.Failure
+	replay   string
+	saved    *Saved
+	faults   []string // see placesOfFaults
+	when     string   // see circumstanceOf
+	replaced string   // see [Heading.Replaces]
 }
 
 // keepEvidence remembers a run for the overview. x is the run that its story tells.
 func (rep *Reporter) keepEvidence(j Job, x *run.Result, f *kernel.Failure, saved *Saved) {
 	e := evidence{failure: f, replay: j.ReplayCommand, saved: saved, faults: placesOfFaults(x)}
 	if j.Heading != nil && x.System != nil {
-		e.when = circumstanceOf(j.Heading.Trigger, x.System.Injector)
+		e.when, e.replaced = circumstanceOf(j.Heading.Trigger, x.System.Injector), j.Heading.Replaces
 	}
 	rep.evidence = slices.Insert(rep.evidence, 0, e) // it comes before its own draft
 }
@@ -58,8 +59,12 @@ func circumstanceOf(trigger finding.Trigger, injector *fault.Injector) string {
 
 // addTo completes a finding.
 func (e *evidence) addTo(f *artifact.Finding) {
+	if open := unanswered(e.saved.exchanges); e.failure.Kind == kernel.KindPanic && len(open) > 0 {
+		f.Title = "during " + human.List(open, 2)
+	}
 	message, waits := failure.SplitWaits(e.failure)
-	f.Details = strings.Join(append([]string{beyondTitle(message, f.Title)}, waits...), "\n")
+	heading := Heading{Title: f.Title, Replaces: e.replaced}
+	f.Details = strings.Join(append([]string{heading.beyondTitle(message)}, waits...), "\n")
 	f.Fault, f.Replay = strings.Join(e.faults, ", and then "), e.replay
 	f.Stack = failure.TrimInternalFrames(e.failure.Stack)
 	f.Story, f.Steps, f.Exchanges = e.saved.story, e.saved.steps, e.saved.exchanges
@@ -67,11 +72,8 @@ func (e *evidence) addTo(f *artifact.Finding) {
 		f.Artifact = filepath.Base(e.saved.Dir)
 	}
 	f.Title = strings.TrimPrefix(f.Title, f.Harm+": ")
-	if open := unanswered(f.Exchanges); e.failure.Kind == kernel.KindPanic && len(open) > 0 {
-		f.Title = "during " + human.List(open, 2) + ": " + f.Title
-	}
 	if e.when != "" {
-		f.Title += " (" + e.when + ")"
+		f.Title += ", " + e.when
 	}
 }
 

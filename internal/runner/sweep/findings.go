@@ -131,6 +131,10 @@ func (s *sighting) rank() int {
 func (s *sighting) heading() *report.Heading {
 	message, _, _ := strings.Cut(s.failure.Message, "\n")
 	b := failure.KeyOf(s.failure).Breach
+	var replaced string
+	if b != nil && b.Headline != "" {
+		replaced, message = message, b.Headline
+	}
 	switch {
 	case s.Error != "" && s.Cause.Exit != "" && !strings.Contains(message, s.Error):
 		message = "the system does not start: " + s.Error
@@ -142,15 +146,8 @@ func (s *sighting) heading() *report.Heading {
 	case s.Advice != "" && s.Unsynced == nil:
 		reason, _, _ := strings.Cut(s.Advice, "\n")
 		message += "; " + reason
-	case b.Promise == finding.GetNoError:
-	case slices.Contains([]finding.Damage{finding.Hung, finding.Leaked, finding.Deadlocked}, s.Cause.Damage):
-		// The location says where it waits, or what it has taken.
-	case s.Cause.Outage != "" && !strings.Contains(message, b.Outage):
-		message += "; " + b.Outage
-	case len(b.Fields) > 0 && !strings.Contains(message, b.Fields[0]):
-		message += "; " + b.Fields[0] + " is wrong"
 	}
-	h := &report.Heading{Trigger: s.Cause.Trigger, Title: message, Advice: s.Advice}
+	h := &report.Heading{Trigger: s.Cause.Trigger, Title: message, Replaces: replaced, Advice: s.Advice}
 	h.Damage, h.Location = s.Cause.Damage, diagnose.WithSources(s.Location)
 	if u := s.Unsynced; u != nil {
 		h.IsBrief = u.Database != "" && !s.Cause.IsCorruption()

@@ -33,6 +33,7 @@ func (s *Scenario) failureOf(f *judge.Failure) kernel.Failure {
 		breach.Fields = namesOf(slices.DeleteFunc(slices.Clone(f.Fields), isWholeAnswer))
 	}
 	breach.Damage, breach.Deviations = string(damageOf(f)), deviationsOf(f, breach.Fields)
+	breach.Headline = f.Headline
 	s.addOtherWords(breach, f)
 	facts := &kernel.Facts{Breach: breach}
 	// The accepted failures of earlier releases have the first wrong field for these promises.

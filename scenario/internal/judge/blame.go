@@ -46,7 +46,8 @@ func (j *judge) lostAtRestart(at *Op) *Failure {
 	// Many races can share this cause, so the first line does not name them.
 	message := "the state is right until the servers are restarted with SIGTERM\nthe last steps were " +
 		j.history.Name + comparedWith("a run without a restart", wrong)
-	return (&Failure{Promise: SurvivesRestart, Message: message}).about(got, wrong)
+	f := (&Failure{Promise: SurvivesRestart, Message: message}).about(got, wrong)
+	return f.headed("a restart with SIGTERM leaves %s", f.wrongState())
 }
 
 func (j *judge) leftByRead(at *Op) *Failure {
@@ -54,7 +55,8 @@ func (j *judge) leftByRead(at *Op) *Failure {
 	got, wrong := j.wrongIn(at.Reading, j.runBefore(at).Sequence)
 	message := fmt.Sprintf("%s can leave a wrong state, such as a stale cache%s\nit is still wrong after %v",
 		h.Name, comparedWith("one request at a time, without faults", wrong), at.Waited)
-	return (&Failure{Promise: LeavesNoTrace, Subject: h.Name, Message: message, IsRace: h.race() != nil}).about(got, wrong)
+	f := &Failure{Promise: LeavesNoTrace, Subject: h.Name, Message: message, IsRace: h.race() != nil}
+	return f.about(got, wrong).leaving("can leave")
 }
 
 func (j *judge) repeatedByJob(at *Op) *Failure {
@@ -125,7 +127,12 @@ func (j *judge) likeNeitherOrder(got *Reading) *Failure {
 	case race.isDouble() || list(inOrder) == list(reversed):
 		details = comparedWith("one step after the other", inOrder)
 	}
-	return j.blameRace("end like neither of their orders"+listAnswers(race)+details).about(got, nearest)
+	f := j.blameRace("end like neither of their orders"+listAnswers(race)+details).about(got, nearest)
+	shown := new(Failure).about(got, nearest)
+	if len(nearest) == 0 {
+		shown.about(got, slices.Concat(inOrder, reversed))
+	}
+	return f.headed("%s leave %s", f.Subject, shown.wrongState())
 }
 
 func (j *judge) notIdempotentInRace(got *Reading, step *Op) *Failure {
@@ -156,6 +163,10 @@ func (j *judge) notDurable(end Sequence, got *Reading, waited time.Duration, isA
 		f = j.blame(blamed, IsKept, "has happened, but %v is wrong%s", field, details)
 		f.Fields, f.IsLost = []state.Field{field}, lost != none
 		f.IsPartlyLost = lost == none && j.isPartlyLost(got, blamed, wrong)
+		if f.about(got, wrong); f.IsLost {
+			return f.headed("%s is confirmed, but %s does not show it", f.Subject, shortRead(field.Read))
+		}
+		return f.leaving("leaves")
 	case len(wrong) > 0 && wrong[0].IsOutage():
 		f.Promise = Recovers
 		f.Message = fmt.Sprintf("%s still fails %v after the faults%s", field.Read, waited, details)

@@ -40,7 +40,7 @@ func (j *judge) blameLastTry(op, early, at *Op) *Failure {
 	f := j.blame(op.Index, CanBeRepeated, "has failed without an effect, and fails again each time\n"+
 		"it got %v\nafter %v without faults, it still gets %v", op.FirstTry.Answer, op.Waited, op.Answer)
 	f.Outage = op.Answer.BlockedBy
-	return f
+	return f.headed("%s fails, and so does every retry", f.Subject)
 }
 
 func (j *judge) refusesLastStep(s Sequence) bool {
@@ -59,7 +59,7 @@ func (j *judge) wrongAfterRetry(r retry, early, got *Reading) *Failure {
 	f := j.blame(r.Index, CanBeRepeated, "has failed, and its retry has succeeded with a wrong result\nit got %v%s%s%s",
 		r.FirstTry.Answer, comparedWith("a step that has succeeded at once", wrong), gapAdvice(wrong), excuse(got, wrong))
 	f.IsLost = j.fits(got, r.before, Quick)
-	return f.about(got, wrong)
+	return f.about(got, wrong).leaving("and its retry leave")
 }
 
 // gapAdvice returns a line of advice if a retry has only got a higher number. It may be an ID that no reference has shown.
@@ -78,7 +78,7 @@ func (j *judge) notAtomic(r retry, got *Reading, sequel string) *Failure {
 	wrong := j.diff(got, r.after)
 	details := comparedWith("a step that has happened", wrong) + comparedWith("a step that has not happened", j.diff(got, r.before))
 	return j.blame(r.Index, IsWhole, "has failed half done, and a retry does not repair that\nit got %v%s%s",
-		r.FirstTry.Answer, details, sequel).about(got, wrong)
+		r.FirstTry.Answer, details, sequel).about(got, wrong).leaving("fails halfway and leaves")
 }
 
 // lossOfEarlierStep returns a failure if the wrong state is not the work of the step that has failed.

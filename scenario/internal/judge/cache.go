@@ -88,7 +88,8 @@ func (j *judge) blameCache(r *EarlyReads, stale []state.Difference) *Failure {
 	details := comparedWith("a run that reads only afterward", stale)
 	if r.Unread == nil {
 		return j.blame(r.Step, ClearsCaches, "leaves a stale cache: %v keeps its old value if it was read earlier%s\n"+
-			"it is still stale after %v", stale[0].Field, details, r.Waited())
+			"it is still stale after %v", stale[0].Field, details, r.Waited()).
+			headed("%s leaves the old %s in %s", j.Steps[r.Step].Name, shortName(stale[0].Field), shortRead(stale[0].Field.Read))
 	}
 	step, field := j.culprit(none, stale, r.Step+1)
 	text := fmt.Sprintf("a stale cache: %v misses a slow job if it was read earlier%s", field, details)

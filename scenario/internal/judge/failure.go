@@ -50,6 +50,8 @@ type Failure struct {
 	Steps   []int  // of that subject; of a pair, only the step that was held up
 	Job     string // the name of the job that the step has raced with; may be empty
 	Message string // pins store its first line
+	// Headline replaces that line in reports. It is empty if the line is short and plain.
+	Headline string
 
 	Fields []state.Field // that are wrong; the message is about the first
 	IsLost bool          // the state is as it was before the step
@@ -133,9 +135,10 @@ func outageOf(a *Answer) string { return cmp.Or(a.BlockedBy, a.Request+": "+a.St
 // unanswered returns the failure of a request that got no answer, although there was no fault.
 func unanswered(got *Answer, context string) *Failure {
 	return &Failure{
-		Promise: Answers,
-		Message: fmt.Sprintf("%s gets no answer, without any fault\n%s\nit got %v", got.Request, context, got),
-		Outage:  outageOf(got),
+		Promise:  Answers,
+		Message:  fmt.Sprintf("%s gets no answer, without any fault\n%s\nit got %v", got.Request, context, got),
+		Headline: got.Request + " gets no response, without any fault",
+		Outage:   outageOf(got),
 	}
 }
 

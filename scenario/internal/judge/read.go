@@ -113,5 +113,6 @@ func (j *judge) blameRead(r singleRead) *Failure {
 	}
 	f := j.blame(r.step.Index, IsIsolated, "lets %s see neither the state before it nor the state after it%s",
 		r.Answer.Request, details)
+	f.headed("%s sees %s half done", shortRead(r.Answer.Request), f.Subject)
 	return inRace(f).about(r.Reading, slices.Concat(overlapping(untilAfter, sinceBefore), untilAfter))
 }

@@ -18,7 +18,7 @@ func (j *judge) marksHold() *Failure {
 		f := j.blameRace("deadlock in the database, and one of them fails" + listAnswers(race) +
 			"\ntake the locks in the same order, or repeat a transaction after a deadlock")
 		f.Outage = j.history.Name + " deadlock in the database" // It is the same whichever side is held up.
-		return f
+		return f.headed("%s deadlock; one gets %s", f.Subject, first(race, (*Op).hasFailed).Answer.status())
 	}
 	var before *Op
 	for _, op := range opsOf(j.history.Groups) {
@@ -102,7 +102,7 @@ func (j *judge) failureOnlyInRace(got *Answer) *Failure {
 	if len(h.race().with(RoleStep)) < 2 && promise == GetNoError { // Other races can make the same error last.
 		f.Steps, f.Job, f.Outage = nil, "", outageOf(got)
 	}
-	return f
+	return f.headed("%s; one gets %s", h.Name, got.status())
 }
 
 // isAccepted reports whether the user has accepted wrong responses to a request.

@@ -29,7 +29,7 @@ func TestRaceGetsAServerError(t *testing.T) {
 			})
 			a.show("GET /", func() any { return load[int]() })
 		},
-		bug:   `two POST / at once get a server error(?s).*logs: .*the file is busy`,
+		bug:   `two POST / at once; one gets 500(?s).*logs: .*the file is busy`,
 		fixed: `note: two POST / at once can get 409`,
 	}.check(t)
 }

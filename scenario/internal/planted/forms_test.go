@@ -33,12 +33,12 @@ func TestVerdictIgnoresTheSetting(t *testing.T) {
 		in := setting{bits&1 != 0, bits&2 != 0, bits&4 != 0, bits&8 != 0}
 		for _, c := range []struct{ bug, form, want string }{
 			{"none", "fixed", ""},
-			{"lost-update", "bug", "end like neither of their orders"},
-			{"server-error", "bug", "get a server error"},
-			{"final-refusal", "bug", "get a final refusal"},
-			{"dirty-read", "bug", "see neither the state before it nor the state after it"},
-			{"stale-cache", "bug", "leaves a stale cache"},
-			{"lost-write", "bug", "has happened, but count in"},
+			{"lost-update", "bug", "at once leave count too low in"},
+			{"server-error", "bug", "at once; one gets (?s:.*)  server error  "},
+			{"final-refusal", "bug", "at once; one gets (?s:.*)  wrong response  "},
+			{"dirty-read", "bug", "sees .* half done"},
+			{"stale-cache", "bug", "leaves the old count in"},
+			{"lost-write", "bug", "is confirmed, but"},
 			{"hang", "bug", "for a lock that was taken at forms_test.go"},
 			{"leak", "bug", "leaks a connection when a call fails"},
 		} {

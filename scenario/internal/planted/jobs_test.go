@@ -38,7 +38,7 @@ func compactor(period time.Duration) service {
 			a.show("GET /", func() any { return load[int]() })
 			every(period, a.compact)
 		},
-		bug: `POST / and the job of every in jobs_test.go at once end like neither of their orders` +
+		bug: `POST / and the job of every in jobs_test.go at once leave ` +
 			`(?s:.*)job +(reads|does not find) data \[stale after the change by POST\]`,
 		fixed: `1 job beside a step`,
 	}
@@ -152,7 +152,7 @@ func TestJobSetsItsNextTimerElsewhere(t *testing.T) {
 				}
 			}()
 		},
-		bug: `POST / and the job of .* at once end like neither of their orders`,
+		bug: `POST / and the job of .* at once leave `,
 	}.check(t)
 }
 

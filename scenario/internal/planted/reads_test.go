@@ -28,7 +28,7 @@ func TestReadSeesHalfATransfer(t *testing.T) {
 			})
 			a.show("GET /", func() any { return object{"from": from, "to": to} })
 		},
-		bug:   `POST / lets GET / see neither the state before it nor the state after it`,
+		bug:   `GET / sees POST / half done`,
 		fixed: `1 read beside a step(?s).*data races were not checked`,
 	}.check(t)
 }

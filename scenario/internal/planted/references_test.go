@@ -29,7 +29,7 @@ func TestHangAfterRefusal(t *testing.T) {
 			})
 			a.show("GET /", func() any { return isTaken })
 		},
-		bug: `GET / gets no answer(?s).*it waits at \S+:\d+ for a lock that was taken at references_test.go:\d+`,
+		bug: `GET / gets no response(?s).*it waits at \S+:\d+ for a lock that was taken at references_test.go:\d+`,
 	}.check(t)
 }
 
@@ -50,7 +50,7 @@ func TestStaleCache(t *testing.T) {
 				return object{"sold": cached, "views": views}
 			})
 		},
-		bug:   `POST / leaves a stale cache: sold in GET /`,
+		bug:   `POST / leaves the old sold in GET /`,
 		fixed: `note: sold in GET / is stale after POST / until its cache expires`,
 	}.check(t)
 }
@@ -156,7 +156,7 @@ func TestRefusalKeepsTheLockOfWriters(t *testing.T) {
 			})
 			a.show("GET /", func() any { return load[bool]() })
 		},
-		bug: `POST / gets no answer(?s).*it waits at \S*references_test.go:\d+`,
+		bug: `POST / gets no response(?s).*it waits at \S*references_test.go:\d+`,
 	}.check(t)
 }
 

@@ -102,7 +102,7 @@ func TestHangUpLeavesALease(t *testing.T) {
 				return object{"plan": load[string](), "up": fmt.Sprint(int(time.Since(started).Minutes()), " minutes")}
 			})
 		},
-		bug:   `POST / has failed without an effect, and fails again each time`,
+		bug:   `POST / fails, and so does every retry`,
 		fixed: `note: the service can recover late: after a fault, it takes more than 30m`,
 	}.check(t)
 }

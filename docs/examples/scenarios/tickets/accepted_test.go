@@ -27,6 +27,6 @@ func TestAcceptedFindingHidesNoOther(t *testing.T) {
 		return findings.RunIn(t, dir, "TestProfile", "BUG=1", "FAULTLINE_SITES=all")
 	}
 	with(verify, put+` "verified in GET /"`).Expect(t, false, `runs had accepted failures`)
-	with(verify, put).Expect(t, true, `finding 1.*verified in GET / is wrong`)
+	with(verify, put).Expect(t, true, `finding 1.*verified wrong in GET /`)
 	with(put+` "verified in GET /"`).Expect(t, true, `finding 1.*POST /verify`)
 }

@@ -74,8 +74,8 @@ func TestFindsPlantedBugs(t *testing.T) {
 		"no-sync":      {"redeem", `power loss: POST /vouchers/club(?s).*member in GET /account is false, not true`},
 		"never-loads":  {"redeem", `right until the servers were restarted`},
 		"forgets-job":  {"buy", `tickets\[\].printed in GET /account is false, not true`},
-		"pays-first":   {"buy", `race: .*POST /tickets(?s).*credit in GET /account is 70, not 100.*also: POST /tickets has failed half done`},
-		"stale-lock":   {"redeem", `has failed without an effect, and fails again each time`},
+		"pays-first":   {"buy", `race: .*POST /tickets(?s).*credit in GET /account is 70, not 100.*also: POST /tickets fails halfway`},
+		"stale-lock":   {"redeem", `fails, and so does every retry`},
 		"ignores-key":  {"key", `POST /tickets has a second effect`},
 		"checks-early": {"redeem", `POST /vouchers/club has succeeded twice`},
 		"lost-renewal": {"renew", `two POST /renew at once end like neither(?s).*expires in GET /account differs\s+got  "2026-01-02`},
@@ -117,7 +117,7 @@ func TestWorkersChangeNothing(t *testing.T) {
 func TestEachSearchRunsAlone(t *testing.T) {
 	findings.Run(t, "TestSteps$/pairs_of_steps", "STEPS=read renew", "BUG=lost-renewal").Expect(t, true, "finding 1.* at once")
 	findings.Run(t, "TestSteps$/^call_sites", "STEPS=read redeem", "BUG=no-sync").Expect(t, true,
-		"finding 1.* has happened", `tried: \d+ call sites`) // none is left
+		"finding 1.* is confirmed", `tried: \d+ call sites`) // none is left
 }
 
 func TestStoryShowsOnlyTheCause(t *testing.T) {

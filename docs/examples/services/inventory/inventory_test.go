@@ -74,7 +74,7 @@ func TestFindsInternalError(t *testing.T) {
 	cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "FAULTLINE_") })
 	cmd.Env = append(cmd.Env, "RACY=1", "FAULTLINE_SHRINK=off", "FAULTLINE_ARTIFACTS=off", "FAULTLINE_PARALLEL=1")
 	output, err := cmd.CombinedOutput()
-	for _, want := range []string{"at once get a server error", "code = Internal"} {
+	for _, want := range []string{"at once; one gets", "code = Internal"} {
 		if err == nil || !strings.Contains(string(output), want) {
 			t.Fatalf("the search has ended with the error %v, and must fail with %q:\n%s", err, want, output)
 		}
