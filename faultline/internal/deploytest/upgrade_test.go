@@ -25,7 +25,7 @@ func newNotes(t *testing.T) shop {
 	s.write("go.work", strings.ReplaceAll(s.must("cat", clone+"/go.work"), "./", clone+"/")+"\nuse .\n")
 	s.write("go.mod", "module example.com/notes\n\ngo 1.26.0\n")
 	s.write("server/main.go", s.must("cat", here+"/testdata/notes/main.go.txt"))
-	s.write("migrations/1.sql", "CREATE TABLE users (name text PRIMARY KEY)")
+	s.write("migrations/1.sql", "CREATE TABLE users (name varchar(40) PRIMARY KEY)")
 	s.must("git", "init")
 	s.tag("v1.0.0")
 	s.must("git", "mv", "server", "cmd")
@@ -84,4 +84,19 @@ func TestUpgradeFrom(t *testing.T) {
 	s.tag("v3.0.0")
 	s.write("cmd/broken.go", "package main\n")
 	s.find(`(?s)does not build in v3.0.0.*undefined: missing`, s.fails(test("TestNotes")...))
+}
+
+func TestMySQLUpgrade(t *testing.T) {
+	if !strings.Contains(os.Getenv("INSTALLED"), "mysql") {
+		t.Skip("set INSTALLED=mysql")
+	}
+	s := newNotes(t)
+	s.write("notes_test.go", strings.ReplaceAll(s.must("cat", "notes_test.go"), "postgres", "mysql"))
+	test := s.with("off", "FAULTLINE_PARALLEL=1", "FAULTLINE_SITES=all", "FAULTLINE_SHRINK=off",
+		"go", "test", "-vet=off", "-v", "-run=TestDatabase", ".")
+	s.find(`the upgrades go from v1.0.0`, s.must(test...))
+
+	// This migration works on an empty table.
+	s.write("migrations/2.sql", "ALTER TABLE users ADD role text;\nALTER TABLE users MODIFY role varchar(9) NOT NULL DEFAULT ''")
+	s.find(`the failed statement: migrations/2.sql:2: ALTER TABLE users MODIFY`, s.fails(test...))
 }
