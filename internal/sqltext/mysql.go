@@ -1,6 +1,7 @@
 package sqltext
 
 import (
+	"regexp"
 	"strconv"
 	"strings"
 )
@@ -89,6 +90,27 @@ func RewriteMySQL(sql string, replace func(Token) string) string {
 	}
 	return b.String()
 }
+
+// BareMySQL returns the statements of a text in upper case, with single spaces and without comments.
+// Each string and each quoted name becomes an empty string, unless the name needs no quotes.
+// The body of a routine is divided at its semicolons too.
+func BareMySQL(sql string) (statements []string) {
+	bare := RewriteMySQL(sql, func(t Token) string {
+		switch {
+		case t.Kind == Code, t.Kind == Name && plainName.MatchString(t.Text):
+			return t.Text
+		case t.Kind == String, t.Kind == Name:
+			return "''"
+		}
+		return " "
+	})
+	for statement := range strings.SplitSeq(strings.ToUpper(bare), ";") {
+		statements = append(statements, singleLine(statement))
+	}
+	return statements
+}
+
+var plainName = regexp.MustCompile("^`\\w+`$")
 
 // OfMySQL is [New] for the quotes, the comments and the parameters of MySQL.
 func OfMySQL(sql string, values []string) Statement {

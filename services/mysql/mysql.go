@@ -84,6 +84,7 @@ func (o Options) sources() sqlnode.Sources {
 
 // A database's node has these points, for the triggers of scripted faults. Only transactions that
 // have written reach them. That includes single statements, and the implicit commit before DDL.
+// Some writes reach only AfterCommit; docs/mysql.md lists them.
 const (
 	// BeforeCommit is reached when a transaction is about to commit. If a fault ends its connection
 	// there, the transaction rolls back.

@@ -46,7 +46,7 @@ func TestQuery(t *testing.T) {
 	opt := mysql.Options{
 		Database: "it's `x`",
 		User:     "o'neil",
-		Settings: map[string]string{"wait-timeout": "77"},
+		Settings: map[string]string{"wait-timeout": "77", "default-time-zone": "UTC", "lower_case_table_names": "1"},
 		Schema:   "CREATE TABLE t (s TEXT COLLATE utf8mb4_unicode_ci); INSERT INTO t VALUES ('a'); GRANT SELECT ON t TO `o'neil`",
 	}
 	for _, c := range []struct {
@@ -58,6 +58,7 @@ func TestQuery(t *testing.T) {
 		{"SELECT ? + 1, HEX(?), YEAR(?)", []any{true, []byte{255}, time.Unix(1e9, 0)}, "[[2 FF 2001]]"},
 		{"SELECT s FROM t WHERE s = ? LIMIT ?", []any{"A", 1}, "[[a]]"},
 		{"SELECT DATABASE(), @@wait_timeout", nil, "[[it's `x` 77]]"},
+		{"SELECT @@time_zone FROM T", nil, "[[UTC]]"},
 		{"SELECT ?, ?", []any{1}, "it needs 2 and has 1"},
 		{"DELETE FROM t", nil, "READ ONLY transaction"},
 		{"SELECT SLEEP(1)", nil, "has to wait"},
@@ -99,6 +100,12 @@ func TestScripts(t *testing.T) {
 		{"syntax", "DO 1;\n\nINSERT INTO t\nVALEUS (1);\nDO 2;", "1.sql:4: You have an error"},
 		{"incomplete", "DO 1;\nDELETE FROM;\nDO 2;", "1.sql:2: You have an error"},
 		{"unclosed comment", "DO 1;\n/* DO 2;", "1.sql:2: You have an error"},
+		{"USE and \\G", "use app\r\nSELECT 1\\G\nINSERT INTO t VALUES ('a')\\g", "[[a]]"},
+		{"source", "DO 1;\nsource 2.sql", "1.sql:2: source is a command of the mysql client"},
+		{"UTF-16", "\xff\xfeD\x00", "1.sql is encoded in UTF-16"},
+		{"definer", "DROP TABLE t; CREATE definer = 'ann'@localhost VIEW t AS SELECT 1 s", "[[1]]"},
+		{"other product", "SET no_such_variable = 1", "(error 1193); the server is M"},
+		{"dynamic event", "\nPREPARE p FROM 'CREATE EVENT e ON SCHEDULE EVERY 1 DAY DO DO 1'; EXECUTE p", "1.sql:2: "},
 		{"event", "\nCREATE EVENT e ON SCHEDULE EVERY 1 DAY DO DO 1", "1.sql:2: not simulated: the event scheduler"},
 	} {
 		dir := t.TempDir()

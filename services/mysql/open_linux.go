@@ -3,6 +3,7 @@ package mysql
 import (
 	"context"
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"maps"
 	"net/url"
@@ -122,7 +123,7 @@ func (c *snapshotCache) fork(node string, opt Options, settings []string, source
 		migrate: *(*unsafe.Pointer)(unsafe.Pointer(&opt.Migrate)),
 	}
 	start := func() (*server.Snapshot, error) {
-		in, err := server.Find(opt.Bin)
+		in, err := server.Find(opt.Bin, settings...)
 		if err != nil {
 			return nil, err
 		}
@@ -170,7 +171,10 @@ func applySchema(p *server.Process, opt Options, scripts []sqlnode.Script) error
 		}
 	}
 	for _, script := range scripts {
-		if err := applyScript(p, opt.database(), script); err != nil {
+		err := applyScript(p, opt.database(), script)
+		if _, isRefusal := errors.AsType[*wire.Error](err); isRefusal { // the script may be for the other product
+			return fmt.Errorf("%w; the server is %s %s", err, p.Product, p.Version)
+		} else if err != nil {
 			return err
 		}
 	}

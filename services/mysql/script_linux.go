@@ -58,10 +58,21 @@ func runScript(p *server.Process, c *server.Client, script sqlnode.Script) error
 	}
 }
 
-// definer matches the owner of a view, a trigger or a routine, as mysqldump writes it.
-var definer = regexp.MustCompile("DEFINER=`([^`]+)`@`([^`]+)`")
+// accountPart matches the user or the host of an account, with any quotes or none.
+const accountPart = "[`'\"]?([^`'\"\\s*]+)[`'\"]?"
+
+var (
+	// definer matches the owner of a view, a trigger or a routine.
+	definer = regexp.MustCompile(`(?i)\bDEFINER\s*=\s*` + accountPart + "@" + accountPart)
+	// clientCommand matches the commands of the mysql client that scripts use and the splitter does not know.
+	clientCommand = regexp.MustCompile(`^(?i:(source|system|connect|charset|tee|warnings|exit|quit)\b|\\.)`)
+)
 
 func runStatement(p *server.Process, c *server.Client, sql string) error {
+	if command := clientCommand.FindString(sql); command != "" {
+		return fmt.Errorf("%s is a command of the mysql client, which is not simulated; "+
+			"remove it, and list any file that it reads in Options.Scripts", command)
+	}
 	if err := refuseUnsupported(sql); err != nil {
 		return err
 	}
@@ -73,8 +84,10 @@ func runStatement(p *server.Process, c *server.Client, sql string) error {
 	err := c.Exec(sql)
 	if refusal, ok := errors.AsType[*wire.Error](err); ok && refusal.Number == wire.DatabaseExists {
 		return recreateDatabase(c, sql, refusal)
+	} else if err != nil {
+		return err
 	}
-	return err
+	return refuseDynamicEvents(p, sql)
 }
 
 // recreateDatabase lets a script create its own database, which faultline has created before. That

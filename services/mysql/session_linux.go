@@ -163,6 +163,9 @@ func (s *session) afterTurn(before server.State) {
 		commits = true
 		s.db.schemaChanges++
 	}
+	if ends && !s.hasCommitted && s.conversation.HasStoredRows() {
+		commits = true
+	}
 	if commits {
 		s.hasCommitted = true
 		s.db.trace.Committed(s.identity())
@@ -178,6 +181,7 @@ func (s *session) afterTurn(before server.State) {
 			s.transaction = 0
 		}
 		s.isRunning, s.hasCommitted = false, false
+		s.db.check(refuseDynamicEvents(s.db.server, s.conversation.SQL()))
 	}
 	if commits {
 		s.db.node.Point(AfterCommit)

@@ -27,8 +27,7 @@ func (s *splitter) offset() int { return len(s.script) - len(s.Rest) }
 func (s *splitter) next() (begin, end int, ok bool) {
 	for s.Rest != "" {
 		at := s.offset()
-		if rest, isEnd := strings.CutPrefix(s.Rest, s.delimiter); isEnd {
-			s.Rest = rest
+		if s.readDelimiter() {
 			if ok {
 				return begin, at, true
 			}
@@ -41,11 +40,32 @@ func (s *splitter) next() (begin, end int, ok bool) {
 		if !ok && s.readDelimiterCommand() {
 			continue
 		}
+		if !ok && s.readUseCommand() {
+			return at, s.offset(), true
+		}
 		if token := s.Next(); !ok && !isBlank(token) {
 			begin, ok = at, true
 		}
 	}
 	return begin, len(s.script), ok
+}
+
+func (s *splitter) readDelimiter() (found bool) {
+	for _, delimiter := range []string{s.delimiter, `\g`, `\G`} {
+		if s.Rest, found = strings.CutPrefix(s.Rest, delimiter); found {
+			break
+		}
+	}
+	return found
+}
+
+var useCommand = regexp.MustCompile("^(?i:USE)[ \t]+(`[^`]+`|\\w+)[ \t\r]*\n")
+
+// readUseCommand reads a line with USE, which needs no delimiter.
+func (s *splitter) readUseCommand() bool {
+	command := useCommand.FindString(s.Rest)
+	s.Rest = s.Rest[len(command):]
+	return command != ""
 }
 
 func (s *splitter) readDelimiterCommand() bool {

@@ -18,13 +18,13 @@ var unsupported = []struct {
 	feature string
 	pattern *regexp.Regexp
 }{
-	{"replication", regexp.MustCompile(`^(CHANGE (MASTER|REPLICATION)|START (ALL )?(SLAVE|REPLICA|GROUP_REPLICATION)S?|CLONE)\b`)},
+	{"replication", regexp.MustCompile(`^(CHANGE (MASTER|REPLICATION)|START (ALL )?(SLAVE|REPLICA|GROUP_REPLICATION)S?|CLONE (LOCAL|INSTANCE))\b`)},
 	{eventScheduler, regexp.MustCompile(`^(CREATE|ALTER) (OR REPLACE )?(DEFINER ?= ?\S+ )?EVENT\b`)},
-	{"a plugin", regexp.MustCompile(`^(INSTALL\b|CREATE (AGGREGATE )?FUNCTION \S+ RETURNS \w+ SONAME\b)`)},
-	{"a shutdown from SQL", regexp.MustCompile(`^(SHUTDOWN|RESTART)\b`)},
+	{"a plugin", regexp.MustCompile(`^(INSTALL \w|CREATE (AGGREGATE )?FUNCTION \S+ RETURNS \w+ SONAME\b)`)},
+	{"a shutdown from SQL", regexp.MustCompile(`^(SHUTDOWN|RESTART)($| \w)`)},
 }
 
-var globalSetting = regexp.MustCompile(`(?:GLOBAL|PERSIST|PERSIST_ONLY)[ .](\w+) ?:?=`)
+var globalSetting = regexp.MustCompile("(?:GLOBAL|PERSIST|PERSIST_ONLY)[ .]`?(\\w+)`? ?:?=")
 
 // notSimulated returns the error for the use of a feature.
 func notSimulated(feature, use string) error {
@@ -33,24 +33,15 @@ func notSimulated(feature, use string) error {
 
 // refuseUnsupported returns an error if SQL has a statement that is not simulated.
 func refuseUnsupported(sql string) error {
-	bare := sqltext.RewriteMySQL(sql, func(t sqltext.Token) string {
-		switch t.Kind {
-		case sqltext.Code:
-			return t.Text
-		case sqltext.String, sqltext.Name:
-			return "''"
-		}
-		return " "
-	})
-	for statement := range strings.SplitSeq(strings.ToUpper(bare), ";") {
-		if feature := unsupportedFeature(strings.Join(strings.Fields(statement), " ")); feature != "" {
+	for _, statement := range sqltext.BareMySQL(sql) {
+		if feature := unsupportedFeature(statement); feature != "" {
 			return notSimulated(feature, strconv.Quote(wire.OneLine(sql)))
 		}
 	}
 	return nil
 }
 
-// unsupportedFeature takes a statement in upper case, without its comments and quoted texts.
+// unsupportedFeature takes a statement from [sqltext.BareMySQL].
 func unsupportedFeature(statement string) string {
 	for _, u := range unsupported {
 		if u.pattern.MatchString(statement) {
@@ -66,6 +57,17 @@ func unsupportedFeature(statement string) string {
 		}
 	}
 	return ""
+}
+
+// refuseDynamicEvents is [refuseEvents] after a request that has run dynamic SQL. The text of such
+// a request does not show what it has created.
+func refuseDynamicEvents(p *server.Process, sql string) error {
+	for _, statement := range sqltext.BareMySQL(sql) {
+		if strings.HasPrefix(statement, "EXECUTE ") {
+			return refuseEvents(p)
+		}
+	}
+	return nil
 }
 
 // refuseEvents returns an error if the server has a scheduled event, which would never run.

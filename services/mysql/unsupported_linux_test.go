@@ -15,6 +15,8 @@ func TestRefuseUnsupported(t *testing.T) {
 		"# why\nSHUTDOWN":                                                  "a shutdown",
 		"SELECT '; SHUTDOWN' -- ; SHUTDOWN":                                "<nil>",
 		"CREATE TABLE event (restart INT)":                                 "<nil>",
+		"SET GLOBAL `event_scheduler` = ON":                                "a change of event_scheduler",
+		"BEGIN DO 1; restart: LOOP DO 1; install : LOOP DO 1; clone: LOOP": "<nil>",
 		"SET GLOBAL sql_mode = ''":                                         "<nil>",
 	} {
 		if got := fmt.Sprint(refuseUnsupported(sql)); !strings.Contains(got, want) {

@@ -24,9 +24,19 @@ type Sources struct {
 }
 
 // Read returns the scripts of Options.Schema, Options.Scripts and Options.Migrations, in order.
-//
-//faultline:allow environment the schema is read outside the simulation
 func (o Sources) Read() ([]Script, error) {
+	list, err := o.read()
+	for _, script := range list {
+		// Windows PowerShell saves redirected output, such as a dump, with this byte order mark.
+		if strings.HasPrefix(script.SQL, "\xff\xfe") {
+			return nil, fmt.Errorf("%s is encoded in UTF-16; save it as UTF-8", script.Source)
+		}
+	}
+	return list, err
+}
+
+//faultline:allow environment the schema is read outside the simulation
+func (o Sources) read() ([]Script, error) {
 	var list []Script
 	if o.Schema != "" {
 		list = append(list, Script{"Options.Schema", o.Schema})

@@ -37,8 +37,8 @@ func (d *dependency) mysqlEnv(name string) string { return d.env("MARIADB_"+name
 
 // visibleSettings change what a program sees, and both servers have them.
 var visibleSettings = strings.Fields(`auto_increment_increment auto_increment_offset autocommit character_set_server
-	collation_server innodb_lock_wait_timeout innodb_rollback_on_timeout lock_wait_timeout max_allowed_packet
-	max_connections sql_mode transaction_isolation wait_timeout`)
+	collation_server innodb_lock_wait_timeout innodb_rollback_on_timeout lock_wait_timeout lower_case_table_names
+	max_allowed_packet max_connections sql_mode transaction_isolation wait_timeout`)
 
 // mysqlSettings takes the visible settings from the server's arguments.
 func (d *dependency) mysqlSettings() {

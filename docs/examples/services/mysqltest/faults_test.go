@@ -37,6 +37,18 @@ func TestCommitFaults(t *testing.T) {
 	}
 }
 
+// The gate sees no commit in these requests, on one of the servers or on both.
+func TestFaultAfterOtherWrites(t *testing.T) {
+	reset := fault.Fault{Kind: fault.StreamReset, When: fault.Trigger{Point: mysql.AfterCommit, Node: "db"}}
+	for _, script := range []string{
+		"DO 1; CREATE TABLE more (n INT)",
+		"INSERT INTO visits VALUES (1)",
+		"XA START 'x'; " + updateFirst + "; XA END 'x'; XA PREPARE 'x'; XA COMMIT 'x'",
+	} {
+		pass(t, func(*mysql.DB) { connect().expect(script, broken, 0) }, reset)
+	}
+}
+
 // A crash frees the locks that statements wait for. Those statements must not take effect.
 func TestCrashEndsWaitingStatements(t *testing.T) {
 	crash := fault.Fault{Kind: fault.Kill, At: 5 * time.Second, For: time.Second, Target: fault.Target{Nodes: []string{"db"}}}

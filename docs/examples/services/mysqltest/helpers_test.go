@@ -24,6 +24,7 @@ CREATE TABLE items (id INT PRIMARY KEY AUTO_INCREMENT, k INT UNIQUE, v INT DEFAU
 	changed DATETIME(6) DEFAULT NOW(6) ON UPDATE NOW(6));
 INSERT INTO items (k) VALUES (2), (4), (6);
 CREATE TABLE parts (k INT, FOREIGN KEY (k) REFERENCES items (k) ON DELETE CASCADE);
+CREATE TABLE visits (n INT) ENGINE = MyISAM;
 CREATE PROCEDURE bump() BEGIN UPDATE counters SET n = n + 1 WHERE id = 1; SELECT 1; END;`
 
 // These are numbers of errors. Any error that does not come from the server counts as broken.

@@ -42,15 +42,17 @@ type Installation struct {
 	Product string
 	Version string // such as "8.4.2"
 
-	program string
-	cache   string // the directory with the compiled gate and the files of an empty server
+	program   string
+	cache     string   // the directory with the compiled gate and the files of an empty server
+	permanent []string // the settings that cannot change after those files are created
 }
 
 var versionPattern = regexp.MustCompile(`\bVer (\d+(?:\.\d+)*)`)
 
 // Find returns the installation whose server is in the directory bin. If bin is empty, it searches
 // the machine. The error matches [errors.ErrUnsupported] if the server or a C compiler is missing.
-func Find(bin string) (*Installation, error) {
+// The settings, as name=value, are those with which the server will start.
+func Find(bin string, settings ...string) (*Installation, error) {
 	program, err := findServer(bin)
 	if err != nil {
 		return nil, err
@@ -66,6 +68,9 @@ func Find(bin string) (*Installation, error) {
 	in := &Installation{Product: MySQL, Version: version[1], program: program}
 	if strings.Contains(banner, MariaDB) {
 		in.Product = MariaDB
+	}
+	if value, _ := cutSetting(settings, "lower_case_table_names"); value != "" && in.Product == MySQL {
+		in.permanent = []string{"lower_case_table_names=" + value}
 	}
 	in.cache, err = host.Cached("mysql", fmt.Sprint(program, banner, gateSource(), in.flags("", nil)), in.build)
 	return in, err

@@ -64,13 +64,14 @@ func (in *Installation) Start(settings []string) (*Snapshot, error) {
 	if err != nil {
 		return nil, err
 	}
+	zone, settings := cutSetting(settings, "default_time_zone") // a new server knows no zone by name
 	p, err := in.launch(dir, files, settings)
 	if err != nil {
 		dir.Remove()
 		return nil, err
 	}
 	defer p.Close()
-	if err := p.setUp(); err != nil {
+	if err := p.setUp(zone); err != nil {
 		dir.Remove()
 		return nil, err
 	}
@@ -140,17 +141,27 @@ func (p *Process) awaitGate() error {
 // Account is the user as whom every session logs in. It is not root, whose password a script may set.
 const Account = "faultline"
 
-// setUp prepares a new server, and opens the keeper.
-func (p *Process) setUp() (err error) {
+// setUp prepares a new server, and opens the keeper. The time zone may be empty.
+func (p *Process) setUp(zone string) (err error) {
 	if p.keeper, err = p.connectAs("root", ""); err != nil {
 		return err
 	}
-	return p.keeper.Exec(
+	err = p.keeper.Exec(
 		CreateUser(Account, "localhost"),
 		CreateUser("root", "%"), // as in the Docker images
 		"INSERT INTO mysql.time_zone VALUES (1, 'N')",
 		"INSERT INTO mysql.time_zone_name VALUES ('UTC', 1), ('Etc/UTC', 1), ('GMT', 1)",
 		"INSERT INTO mysql.time_zone_transition_type VALUES (1, 0, 0, 0, 'UTC')",
+	)
+	if err != nil {
+		return err
+	}
+	if zone != "" {
+		if err := p.keeper.Exec("SET GLOBAL time_zone = " + wire.QuoteText(zone)); err != nil {
+			return fmt.Errorf("Options.Settings has default_time_zone: %w; write UTC or an offset, such as +02:00", err)
+		}
+	}
+	return p.keeper.Exec(
 		"SET TRANSACTION ISOLATION LEVEL REPEATABLE READ",
 		"START TRANSACTION WITH CONSISTENT SNAPSHOT",
 	)

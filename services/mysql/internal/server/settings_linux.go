@@ -113,10 +113,22 @@ func (in *Installation) flags(dir string, chosen []string) []string {
 	if os.Geteuid() == 0 {
 		flags = append(flags, "--user=root")
 	}
-	for _, setting := range slices.Concat(commonSettings.defaults, own.defaults, chosen, commonSettings.fixed, own.fixed, paths) {
+	for _, setting := range slices.Concat(commonSettings.defaults, own.defaults, chosen, commonSettings.fixed, own.fixed, in.permanent, paths) {
 		flags = append(flags, "--"+setting)
 	}
 	return flags
+}
+
+// cutSetting returns the value of a setting, or "", and the other settings.
+func cutSetting(settings []string, name string) (value string, others []string) {
+	for _, setting := range settings {
+		if n, v, _ := strings.Cut(setting, "="); SettingName(n) == name {
+			value = v
+		} else {
+			others = append(others, setting)
+		}
+	}
+	return value, others
 }
 
 // SettingName returns the canonical spelling of a setting's name.

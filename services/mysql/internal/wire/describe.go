@@ -49,12 +49,33 @@ func (c *Conversation) verb() string {
 	return strings.ToUpper(word)
 }
 
-var temporaryObject = regexp.MustCompile(`(?i)\b(TEMPORARY\s+TABLE|DROP\s+PREPARE)\b`)
+var (
+	ddl             = regexp.MustCompile(`^(CREATE|ALTER|DROP|RENAME|TRUNCATE)\b`)
+	temporaryObject = regexp.MustCompile(`\b(TEMPORARY TABLE|DROP PREPARE)\b`)
+)
 
-// HasChangedSchema reports whether the statement is DDL that has succeeded.
+// hasRun reports whether the command has succeeded, and one of its bare statements matches.
+func (c *Conversation) hasRun(matches func(statement string) bool) bool {
+	return c.Runs() && !c.outcome.hasFailed && slices.ContainsFunc(sqltext.BareMySQL(c.sql), matches)
+}
+
+// HasChangedSchema reports whether the command contains DDL and has succeeded.
 func (c *Conversation) HasChangedSchema() bool {
-	isDDL := slices.Contains([]string{"CREATE", "ALTER", "DROP", "RENAME", "TRUNCATE"}, c.verb())
-	return isDDL && c.Runs() && !c.outcome.hasFailed && !temporaryObject.MatchString(c.sql)
+	return c.hasRun(func(s string) bool { return ddl.MatchString(s) && !temporaryObject.MatchString(s) })
+}
+
+// HasStoredRows reports whether the command has changed rows for good. XA COMMIT and engines without
+// transactions, such as MyISAM, do that without a commit that the gate can see.
+func (c *Conversation) HasStoredRows() bool {
+	if c.InTransaction() {
+		return false
+	}
+	hasWritten := c.outcome.count > 0 && c.writesRows()
+	return hasWritten || c.hasRun(func(s string) bool { return strings.HasPrefix(s, "XA COMMIT") })
+}
+
+func (c *Conversation) writesRows() bool {
+	return slices.Contains([]string{"INSERT", "REPLACE", "UPDATE", "DELETE"}, c.verb())
 }
 
 // NoRows implements [sqlnode.Statement].
@@ -63,7 +84,7 @@ func (c *Conversation) NoRows() bool {
 	if o.count > 0 || o.hasMatched || o.hasFailed || !c.Runs() {
 		return false
 	}
-	return len(o.columns) > 0 || slices.Contains([]string{"INSERT", "REPLACE", "UPDATE", "DELETE"}, c.verb())
+	return len(o.columns) > 0 || c.writesRows()
 }
 
 // Result implements [sqlnode.Statement]. It is empty if the result says nothing, as for BEGIN or the

@@ -53,13 +53,18 @@ func (t valueType) integerSize() uint64 {
 // describe returns a value of the text protocol as a short literal.
 func (t valueType) describe(value []byte) string {
 	switch {
-	case !utf8.Valid(value) || bytes.ContainsFunc(value, unicode.IsControl):
+	case !utf8.Valid(value) || bytes.ContainsFunc(value, isUnprintable):
 		return sqltext.Shorten(fmt.Sprintf("0x%x", value[:min(len(value), maxValue)]), maxValue)
 	case t.integerSize() > 0, t.code == typeFloat, t.code == typeDouble, t.code == typeDecimal:
 		return sqltext.Shorten(string(value), maxValue)
 	}
-	return "'" + sqltext.Shorten(string(value), maxValue) + "'"
+	return "'" + whiteSpace.Replace(sqltext.Shorten(string(value), maxValue)) + "'"
 }
+
+// whiteSpace escapes the control characters that ordinary text has.
+var whiteSpace = strings.NewReplacer("\n", `\n`, "\r", `\r`, "\t", `\t`)
+
+func isUnprintable(r rune) bool { return unicode.IsControl(r) && !strings.ContainsRune("\n\r\t", r) }
 
 // readBinary reads a value of the binary protocol as a short literal.
 func (t valueType) readBinary(r *reader) string {

@@ -32,6 +32,7 @@ func TestBinaryValues(t *testing.T) {
 		{valueType{typeDateTime, false}, "\x04\xe4\x07\x02\x03", "'2020-02-03 00:00:00'"},
 		{valueType{typeTime, false}, "\x0c\x01\x01\x00\x00\x00\x02\x03\x04\x05\x00\x00\x00", "'-26:03:04.000005'"},
 		{valueType{}, "\x02\x1b[", "0x1b5b"},
+		{valueType{}, "\x03a\nb", `'a\nb'`},
 	} {
 		r := reader{[]byte(c.data)}
 		if got := c.readBinary(&r); got != c.want || len(r.rest) > 0 {
