@@ -1,6 +1,7 @@
 package testbinary
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"path"
@@ -93,10 +94,13 @@ func (b *builder) nameOf(r *previous.Release) string {
 	return r.Commit[:10]
 }
 
+// releaseTag is the pattern of a release tag. Its group is the directory that the tag is for.
+const releaseTag = `^(?:releases?[-/]|(.+/))?(?:v\d+|v?\d+(?:\.\d+)+)$`
+
 // releaseTagsOf returns a function that reports whether a tag is a version without a suffix such as -rc1.
 // As for Go modules, a tag such as api/v1.2.0 counts only for the tests below that directory.
 func releaseTagsOf(r *previous.Release) func(tag string) bool {
-	version := regexp.MustCompile(`^(?:releases?[-/]|(.+/))?(?:v\d+|v?\d+(?:\.\d+)+)$`)
+	version := regexp.MustCompile(releaseTag)
 	dir, _ := r.Within(".")
 	return func(tag string) bool {
 		m := version.FindStringSubmatch(tag)
@@ -105,11 +109,16 @@ func releaseTagsOf(r *previous.Release) func(tag string) bool {
 }
 
 // latestTag returns the highest release tag in the history of the working tree. If the working tree is itself a
-// release, as in the CI job of a tag, that is the release before it.
+// release, as in the CI job of a tag, that is the release before it. The tags of the directory
+// that is nearest to the test come first, because each directory counts its own versions.
 func (b *builder) latestTag(r *previous.Release) (string, error) {
 	merged, _ := b.git(r.Root, "tag", "--no-column", "--merged", "HEAD") // it fails before the first commit
 	tags, isRelease, own := strings.Fields(merged), releaseTagsOf(r), ""
-	slices.SortStableFunc(tags, func(a, b string) int { return slices.Compare(numbersOf(b), numbersOf(a)) })
+	version := regexp.MustCompile(releaseTag)
+	directoryOf := func(tag string) string { return version.ReplaceAllString(tag, "$1") }
+	slices.SortStableFunc(tags, func(a, b string) int {
+		return cmp.Or(len(directoryOf(b))-len(directoryOf(a)), slices.Compare(numbersOf(b), numbersOf(a)))
+	})
 	for _, tag := range tags {
 		switch {
 		case !isRelease(tag):

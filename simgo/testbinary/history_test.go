@@ -3,6 +3,7 @@
 package testbinary
 
 import (
+	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -12,6 +13,7 @@ import (
 )
 
 // releaseAfter runs a script in a repository whose only commit has a main package, and looks for a release.
+// The test is in the directory "tested" if the script makes that.
 func releaseAfter(t *testing.T, script, revision string) (*previous.Release, error) {
 	t.Helper()
 	const begin = `git init -q repo; cd repo; git config user.name test; git config user.email test@example.com
@@ -26,6 +28,9 @@ func releaseAfter(t *testing.T, script, revision string) (*previous.Release, err
 	}
 	b := &builder{ctx: t.Context(), cache: t.TempDir(), temp: t.TempDir()}
 	r := &previous.Release{Revision: revision, TestDir: filepath.Join(cmd.Dir, "repo")}
+	if _, err := os.Stat(filepath.Join(r.TestDir, "tested")); err == nil {
+		r.TestDir = filepath.Join(r.TestDir, "tested")
+	}
 	return r, b.findRelease(r)
 }
 
@@ -36,6 +41,8 @@ func TestFindRelease(t *testing.T) {
 		{"commit v1; commit v2; touch 2.sql", latest, "v2"},
 		{"commit v1; commit; commit v2; git checkout -q HEAD^", latest, "v1"},
 		{"commit v1.10.0; commit v1.9.6; commit", latest, "v1.10.0"},
+		{"mkdir tested; commit v2.0.0; commit tested/v1.1.0; commit v3.0.0; commit", latest, "tested/v1.1.0"},
+		{"mkdir tested; commit release/1.0; commit v2.0.0 other/v3.0.0; commit", latest, "v2.0.0"},
 		{"commit v1", latest, "v1"},
 		{"commit v1; commit", "HEAD^", "v1"},
 		{"", latest, "tag the last release"},
