@@ -27,6 +27,7 @@ type Call struct {
 	// Context ends when the client gives up waiting.
 	Context context.Context
 	// Replica is 1 for the second of two steps that run at once, and for the second copy of a read.
+	// It is also 1 for the new release during a rolling upgrade.
 	// Otherwise it is 0. If the service has replicas, send the call to the replica with this index.
 	Replica int
 

@@ -74,6 +74,17 @@ func (s *Scenario) UpgradeFrom(revision string) {
 	s.impl().UpgradeFrom(revision)
 }
 
+// RollingUpgradeFrom does all that [Scenario.UpgradeFrom] does, and also runs both releases side by
+// side. The old replicas get some of the steps, and the reads. Then the working tree replaces the
+// second replica, and the remaining steps and the reads go to both releases. The first response
+// counts, because a retry can hide an error such as an outdated prepared statement.
+//
+// The service needs at least two replicas. Give [Scenario.HTTP] the address of each, or use
+// [Call.Replica] in Go functions. Rollbacks are not tested.
+func (s *Scenario) RollingUpgradeFrom(revision string) {
+	s.impl().RollingUpgradeFrom(revision)
+}
+
 // Fake stands in for a service on the internet, such as a payment provider. It serves HTTP and HTTPS under a host name,
 // with a certificate that all nodes trust. It never restarts.
 //

@@ -126,6 +126,7 @@ const (
 	SurvivesRestart = "steps survive a restart"
 	GetNoError      = "get no server error"
 	RetryHasEffect  = "is done by a retry"
+	StartTogether   = "replicas can start at the same time"
 	isIsolated      = "is isolated"
 	leavesNoTrace   = "leaves no wrong state"
 	isWhole         = "is whole"

@@ -51,6 +51,9 @@ func (c Cause) Joins(other Cause) bool {
 		return true
 	case c.Trigger == Race && other.Trigger == Race && shared(c.Outage, other.Outage) && !other.NeedsError():
 		return true // one race gets an error once, and another race makes the same error last
+	case c.Trigger == NoFault && other.Trigger == NoFault && c.Promise == other.Promise &&
+		shared(c.Outage, other.Outage) && (c.Error == NoError || other.Error == NoError):
+		return true // one statement fails when it is prepared, or else when it runs
 	case c.Damage == StaleCache && c.Trigger == NoFault && overlap(c.StaleAfter, other.StaleAfter):
 		// The same write has left the wrong read of the other run stale. But a read that races
 		// with a write can fill the cache with old data even after the invalidation is added.

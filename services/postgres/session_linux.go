@@ -255,6 +255,9 @@ func (s *session) takeOutput() {
 			clear(m[9:]) // the secret for canceling, which the server draws outside the simulation
 		case wire.ErrorResponse:
 			s.db.trace.Failed(s.identity(), wire.DecodeError(m))
+			if text := s.statements.Preparing(); text != "" {
+				s.db.trace.WhilePreparing(s.conn.ID(), text)
+			}
 			if wire.DecodeError(m).Code == deadlockDetected {
 				s.db.deadlocks++
 			}

@@ -55,7 +55,7 @@ func scanDir(dir string) *scanner {
 type scanner struct {
 	commands  []string
 	arguments []ast.Expr            // that are main packages
-	upgrades  []ast.Expr            // the arguments of UpgradeFrom
+	upgrades  []ast.Expr            // the arguments of UpgradeFrom and RollingUpgradeFrom
 	values    map[string][]ast.Expr // of constants, by name, whatever their scope
 
 	buildFlags  map[string][]string // of the build directives, by command
@@ -95,7 +95,8 @@ func (s *scanner) scan(file string) {
 			if hasWorlds {
 				s.addCall(n, imported)
 			}
-			if method, ok := n.Fun.(*ast.SelectorExpr); ok && method.Sel.Name == "UpgradeFrom" {
+			method, ok := n.Fun.(*ast.SelectorExpr)
+			if ok && (method.Sel.Name == "UpgradeFrom" || method.Sel.Name == "RollingUpgradeFrom") {
 				s.upgrades = append(s.upgrades, n.Args...)
 			}
 		}

@@ -35,6 +35,11 @@ const (
 	OldStepPrefix = "setup/the old release gets "
 	// OldReads is 1 if that release also gets the reads.
 	OldReads = "setup/reads before the upgrade"
+	// Rolling is 1 if the upgrade replaces one replica first.
+	Rolling = "setup/the upgrade replaces one replica first"
+	// OldReplicaPrefix begins a choice that is 1 if an old replica gets a step while both releases
+	// are running. The step's name follows, and the key identifies the step.
+	OldReplicaPrefix = "setup/during the upgrade, an old replica gets "
 	// OperationPrefix begins the names of a client's choices: work/<client>/op and
 	// work/<client>/plain.
 	OperationPrefix = "work/"
@@ -111,9 +116,10 @@ func IsRace(c kernel.Choice) bool { return c.Point == Race }
 // IsTrial reports whether a choice says how a scenario sends its requests.
 func IsTrial(c kernel.Choice) bool { return c.Point == Race || c.Point == Trial || OfUpgrade(c) }
 
-// OfUpgrade reports whether a choice says what happens before the upgrade of a scenario.
+// OfUpgrade reports whether a choice says what happens around the upgrade of a scenario.
 func OfUpgrade(c kernel.Choice) bool {
-	return strings.HasPrefix(c.Point, UpgradePrefix) || strings.HasPrefix(c.Point, OldStepPrefix) || c.Point == OldReads
+	return strings.HasPrefix(c.Point, UpgradePrefix) || strings.HasPrefix(c.Point, OldStepPrefix) ||
+		strings.HasPrefix(c.Point, OldReplicaPrefix) || c.Point == OldReads || c.Point == Rolling
 }
 
 // OfSetup reports whether a choice is a value that the test's setup has drawn.

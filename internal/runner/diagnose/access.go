@@ -29,6 +29,9 @@ type access struct {
 	connection fact.Connection
 	text       string // with its values
 	hasWaited  bool   // another transaction has blocked it
+
+	// unprepared has the lines of a statement that a database could not prepare. Such an access touches nothing.
+	unprepared []string
 }
 
 // accesses has the accesses of a run in their order.
@@ -116,6 +119,11 @@ func accessesOf(records iter.Seq[kernel.Record]) (all accesses) {
 		}
 		if r.Kind == "sql/error" || r.Kind == "sql/wait" {
 			noteOutcome(all, &r)
+		}
+		if _, ok := r.Get("preparing"); ok {
+			if via, _ := fact.Via.Of(&r); senders[via].by.task != 0 { // A start may probe for a table.
+				all = append(all, access{unprepared: senders[via].lines})
+			}
 		}
 		for i := known; i < len(all); i++ {
 			all[i].at, all[i].read = r.Time, read.Text

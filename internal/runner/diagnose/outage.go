@@ -27,6 +27,8 @@ func (f *Failed) explainOutage(full *run.Result, all accesses) {
 	} else if failed, ok := fatalStatement(all); ok && f.Cause.Trigger != finding.Race && !all.goOnAfter(failed) {
 		f.Cause.Error, f.Error = stableError(failed.err), failed.err
 		f.Location = all.locationOf(failed.lines, finding.FailedStatement)
+	} else if failed, ok := all.last(func(a access) bool { return len(a.unprepared) > 0 }); ok && f.Cause.Trigger == finding.NoFault {
+		f.Location = all.locationOf(failed.unprepared, finding.FailedStatement)
 	}
 }
 
@@ -37,8 +39,12 @@ func (all accesses) goOnAfter(failed access) bool {
 }
 
 // finalExit returns the last exit with an error, unless its node has served a request since.
+// If the failure is itself the exit of a replica, finalExit returns that exit.
 func finalExit(x *run.Result, all accesses) (last simgo.Exit, ok bool) {
 	for _, e := range x.System.Evidence.Exits {
+		if f := x.Failure; f != nil && f.Check == finding.StartTogether && f.Node == e.Node {
+			return e, true
+		}
 		serves := func(a access) bool { return a.isGoodAnswer && a.by.node == e.Node && a.at > e.Last }
 		if e.Code != 0 && e.Last >= last.Last && !slices.ContainsFunc(all, serves) {
 			last, ok = e, true

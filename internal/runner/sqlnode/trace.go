@@ -69,6 +69,15 @@ func (t Tracer) Failed(s fact.Session, err error) {
 	t.about("sql/error", s).Str(t.sym("text"), err.Error()).Done()
 }
 
+// WhilePreparing adds to the record of [Tracer.Failed] which statement the server could not prepare.
+// Such a statement may never begin, and then has no record of its own.
+func (t Tracer) WhilePreparing(via fact.Connection, text string) {
+	if t.isFull() {
+		t.Node.Sim().Annotate("preparing", text)
+		fact.Via.Add(t.Node.Sim(), via)
+	}
+}
+
 // Waits records that a session begins to wait for a lock, such as "a row lock".
 func (t Tracer) Waits(s fact.Session, lock string, blockers []fact.Session) {
 	var names []string

@@ -20,18 +20,29 @@ func TestMigrationsBetween(t *testing.T) {
 		return dir
 	}
 	for _, c := range []struct{ old, now, want string }{
-		{"1=a", "1=a 2=b 3=a", "[b a], 0 edited"},
-		{"1=a", "1=x 2=b", "[b], 1 edited"},
-		{"1=a", "001_init=a 002=b", "[b], 0 edited"},
-		{"V1__t=a R__view=b", "V1__t=a R__view=c", "[c], 0 edited"},
+		{"1=a", "1=a 2=b 3=a", "[b a], 0 edited, []"},
+		{"1=a", "1=x 2=b", "[b], 1 edited, []"},
+		{"1=a", "001_init=a 002=b", "[b], 0 edited, []"},
+		{"V1__t=a R__view=b", "V1__t=a R__view=c", "[c], 0 edited, []"},
 		{"V1__t=a", "V1__t=a V2__u=b B2__all=ab", "is a whole schema"},
+		{"9_t=a", "9_t=a 10_u=b", "[b], 0 edited, []"},
+		{"1_t=a 3_v=c", "1_t=a 2_u=b 3_v=c", "2_u.sql is new, but 3_v.sql is already applied"},
+		{"V1_2__t=a V1_10__v=c", "V1_2__t=a V1_9__u=b V1_10__v=c", "V1_9__u.sql is new"},
+		{"1_t=a 2_u=b", "1_t=a 2_v=c", "2_v.sql is new, but 2_u.sql is already applied"},
+		{"1_t=a 2_u=b", "1_t=a 3_u=b", "3_u.sql was applied as 2_u.sql"},
+		{"1_t=a", "1_t=a 01_u=b", "01_u.sql has the same version as 1_t.sql"},
+		{"1_t=a", "1_t=a 2_u=b 2_v=c", "2_v.sql has the same version as 2_u.sql"},
+		{"1_t=a 2_u=b", "2_all=ab 3_v=c", "[c], 1 edited, []"},
+		{"2026_01=a 2026_02=b", "2026_01=a 2026_02=b 2026_03=c", "[c], 0 edited, []"},
+		{"3_v=c", "2_u=--migrate:up 3_v=c", "0 edited, []"},
 	} {
-		pending, edited, err := migrationsBetween(dirWith(c.old), dirWith(c.now))
+		changes, err := migrationsBetween(dirWith(c.old), dirWith(c.now))
 		var texts []string
-		for _, s := range pending {
+		for _, s := range changes.pending {
 			texts = append(texts, s.SQL)
 		}
-		if got := fmt.Sprintf("%v, %d edited, %v", texts, len(edited), err); !strings.Contains(got, c.want) {
+		got := fmt.Sprintf("%v, %d edited, %v, %v", texts, len(changes.edited), changes.conflicts, err)
+		if !strings.Contains(got, c.want) {
 			t.Errorf("from %s to %s: got %s, want %s", c.old, c.now, got, c.want)
 		}
 	}

@@ -136,6 +136,8 @@ func (s *sighting) heading() *report.Heading {
 		replaced, message = message, b.Headline
 	}
 	switch {
+	case s.Error != "" && s.failure.Check == finding.StartTogether:
+		message += ": " + s.Error
 	case s.Error != "" && s.Cause.Exit != "" && !strings.Contains(message, s.Error):
 		message = "the system does not start: " + s.Error
 	case b == nil && s.failure.Kind == failure.KindStartup:

@@ -112,8 +112,10 @@ func (r *runner) checkOnce(c run.Config, isPatient bool) *run.Result {
 		case r.player.missing == nil:
 			x.Scenario = r.player.result(c.Sites)
 			return x
+		case r.player.start.wanted != nil:
+			r.makeControl(c)
 		case r.player.upgrade != nil:
-			r.makeThorough(r.player.upgrade)
+			r.addReferencesOf(r.player.upgrade)
 		default:
 			r.referenceOf(*r.player.missing)
 		}

@@ -16,6 +16,8 @@ var certainDamage = map[judge.Promise]finding.Damage{
 	judge.GivesBack:          finding.Leaked,
 	judge.GetNoError:         finding.ServerError,
 	judge.UpgradeStarts:      finding.FailedStart,
+	judge.StartTogether:      finding.FailedStart,
+	judge.VersionsAreInOrder: finding.FailedStart,
 	judge.ClearsCaches:       finding.StaleCache,
 	judge.IsIsolated:         finding.DirtyRead,
 	judge.AreIndependent:     finding.WrongResponse,
@@ -33,6 +35,7 @@ var usualDamage = map[judge.Promise]finding.Damage{
 	judge.UpgradeKeepsData: finding.LostWrite,
 	judge.LeavesNoTrace:    finding.StaleCache,
 	judge.StepsWork:        finding.WrongResponse,
+	judge.OldReleaseGoesOn: finding.WrongResponse,
 	judge.UpgradeGoesOn:    finding.WrongResponse,
 }
 

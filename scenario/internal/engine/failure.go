@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -41,7 +42,8 @@ func (s *Scenario) failureOf(f *judge.Failure) kernel.Failure {
 	if hasReason && len(f.Fields) > 0 {
 		facts.Reason = f.FormerField()
 	}
-	return kernel.Failure{Kind: faultline.KindUser, Check: f.Check(), Message: f.Message, Node: customerNode, Facts: facts}
+	node := cmp.Or(f.Node, customerNode)
+	return kernel.Failure{Kind: faultline.KindUser, Check: f.Check(), Message: f.Message, Node: node, Facts: facts}
 }
 
 // addOtherWords adds the wordings that pins and accepted entries may have for a failure.

@@ -45,6 +45,7 @@ var kinds = []*kind{
 	{trials: stepsAfterAStart, runs: oneRun, disturb: sendAfterAStart, endsInAnyState: true},
 	// The schedule of an upgrade lists its requests, so its kinds need no disturbance.
 	{noun: noun{"upgrade", "upgrades"}, trials: upgrades, runs: plainUpgrades, check: checkUpgrade},
+	{noun: noun{"rolling upgrade", "rolling upgrades"}, trials: rollingUpgrades, runs: rollouts, check: checkUpgrade},
 	{
 		noun:   noun{"pair of steps", "pairs of steps"},
 		trials: pairsOfSteps, runs: runsOfPair, disturb: race,
@@ -87,6 +88,10 @@ var kinds = []*kind{
 	{
 		noun:   noun{"long run of the jobs", "long runs of the jobs"},
 		trials: idleService, runs: oneRun, disturb: idle, endsInAnyState: true, mostWork: workForIdling,
+	},
+	{
+		noun:   noun{"race of starting replicas", "races of starting replicas"},
+		trials: startRaces, runs: runsOfStartRace, disturb: awaitReplicas, endsInAnyState: true, overlaps: true, watchesCalls: true,
 	},
 	{
 		noun:   noun{"interrupted upgrade", "interrupted upgrades"},

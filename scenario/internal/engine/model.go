@@ -39,8 +39,9 @@ type model struct {
 	trials        []*trial
 	old           *oldRelease // nil without Scenario.UpgradeFrom
 
-	secondReplicas []string   // for each read that is a Go function, the other node that it can reach
-	routes         []string   // the routes of fakes that have a list of their own, such as "pay.example.com/charges"
+	secondReplicas []string // for each read that is a Go function, the other node that it can reach
+	routes         []string // the routes of fakes that have a list of their own, such as "pay.example.com/charges"
+	starts         startModel
 	heldAtRest     judge.Held // what the servers keep without any fault
 	reusesStart    bool       // most runs begin from the disks of a first start
 	mayRestart     bool       // the faults allow the restart of some server

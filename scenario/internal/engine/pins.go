@@ -115,7 +115,9 @@ func (s *Scenario) oldStepOf(c kernel.Choice) int {
 	if i := slices.IndexFunc(s.steps, func(step *Step) bool { return kernel.KeyOf(step.id) == c.Of }); i >= 0 {
 		return i
 	}
-	return slices.IndexFunc(s.steps, func(step *Step) bool { return choice.OldStepPrefix+step.name == c.Point })
+	return slices.IndexFunc(s.steps, func(step *Step) bool {
+		return c.Point == choice.OldStepPrefix+step.name || c.Point == choice.OldReplicaPrefix+step.name
+	})
 }
 
 // withFaultAtOtherCalls returns the pin of an interrupted upgrade with that kind of fault at each of today's calls.

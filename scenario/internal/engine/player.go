@@ -15,6 +15,7 @@ type player struct {
 	spec    *judge.Spec
 	record  judge.History
 	upgrade *upgrade // nil in other kinds of runs
+	start   startCheck
 
 	// These fields say how far the run has come.
 	next       int         // the first step that has not been sent

@@ -56,6 +56,7 @@ type runner struct {
 	referenceCPU  time.Duration   // see run.Scenario.ReferenceCPU
 	referenceRace *kernel.Failure // see run.Scenario.ReferenceRace
 	hasLearned    bool
+	controls      controls
 	broken        *run.Result // a reference run that has hung or has a wrong setup; it stands for all later runs
 
 	// These fields are about the current run.
@@ -80,6 +81,7 @@ type variation struct {
 	isRecorded bool
 	surveys    bool
 	stalls     []kernel.Choice
+	arrange    func(*system) // ends the setup; may be nil
 }
 
 func (v variation) seed() uint64 { return uint64(v.number) + 1 }
@@ -260,6 +262,7 @@ func (r *runner) Setup(public any, parts *world.World) {
 	if !r.hasLearned {
 		m.rules, m.hasChecks, m.hasSequences = parts.Plan.Rules(), parts.Checks.Any(), parts.Services.CanSkipIDs()
 	}
+	r.arrangeStart(c)
 	c.system.skipsRestart = r.skipsRestart
 	c.spec = new(m.spec)
 	c.spec.Accepted, c.mode = r.accepted, r.mode

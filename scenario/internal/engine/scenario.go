@@ -22,6 +22,7 @@ type Scenario struct {
 	allowed     []allowance
 	fakes       []*fake
 	upgradeFrom mention      // the revision; empty without an upgrade
+	isRolling   bool         // the upgrade also runs both releases side by side
 	keyNames    []string     // see scenario.Scenario.IdempotencyKey
 	pools       *simgo.Pools // nil until the client has begun
 	apis        int
@@ -88,18 +89,6 @@ func (s *Scenario) AtLeastOnce(read string) {
 // Allow implements scenario.Scenario.Allow.
 func (s *Scenario) Allow(field, value string) {
 	s.allowed = append(s.allowed, allowance{mention{field, callerPlace()}, value})
-}
-
-// UpgradeFrom implements scenario.Scenario.UpgradeFrom.
-func (s *Scenario) UpgradeFrom(revision string) {
-	place := callerPlace()
-	switch {
-	case revision == "":
-		s.mistake(place, `UpgradeFrom needs a git revision, or "latest"`)
-	case s.upgradeFrom.name != "":
-		s.mistake(place, "the scenario already upgrades from %s; give each release a test of its own", s.upgradeFrom.name)
-	}
-	s.upgradeFrom = mention{revision, place}
 }
 
 // Save implements scenario.Step.Save.

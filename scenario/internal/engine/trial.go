@@ -24,6 +24,7 @@ type trial struct {
 	isCold    bool // the steps meet the process of the first start
 	restarts  bool // the servers restart before the race
 	load      loaded
+	replicas  []string      // start at the same time
 	wait      judge.Move    // leads up to the job
 	extraTime time.Duration // that it needs besides its steps
 

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -13,10 +14,11 @@ type upgrader struct {
 	*upgrade
 	limitOf func(time.Duration) limit // of a wait that ends in a failure
 	record  judge.Upgrade
+	order   *startOrder // is nil unless the run is a control run
 }
 
 func newUpgrader(c *client, u *upgrade) *upgrader {
-	return &upgrader{c, u, c.model.limitOf, judge.Upgrade{
+	return &upgrader{client: c, upgrade: u, limitOf: c.model.limitOf, record: judge.Upgrade{
 		From:     u.from.Name,
 		Steps:    u.before,
 		IsRead:   u.isRead,
@@ -28,7 +30,7 @@ func newUpgrader(c *client, u *upgrade) *upgrader {
 // sendUpgrade sends some steps to the old release and the other steps to the working tree, and has that judged.
 func sendUpgrade(p *player, plan *upgrade) {
 	u := newUpgrader(p.client, plan)
-	u.limitOf = p.limitOf
+	u.limitOf, u.order = p.limitOf, p.start.controls.current
 	var quick, thorough *judge.Releases
 	inSimulator(func() { quick, thorough = plan.from.quickReferences(p.model, plan), plan.from.thorough[plan.key()] })
 	decide := func(s *judge.Spec) judge.Verdict { return judge.Upgraded(s, &u.record, quick, thorough) }
@@ -36,23 +38,39 @@ func sendUpgrade(p *player, plan *upgrade) {
 		p.remark(judge.Warning, "an upgrade was not tried, because %s gets %s from %s", got.Request, got.Problem, plan.from.Name)
 		return
 	}
-	u.stop()
-	if u.start(true); u.record.Outage == nil {
-		u.readAfterStart()
+	u.stop(u.spared())
+	began := p.system.now()
+	u.start(true)
+	took := p.system.now() - began
+	if !u.rolls && !u.record.WasInterrupted && !p.system.hasFired(isLongHold) {
+		p.start.exits = p.system.exitsOf(u.startedReplicas())
 	}
-	if u.record.Outage == nil {
-		u.awaitMigration(p, decide)
-	}
-	if !p.consult(decide).Passes() {
+	if u.order != nil {
 		return
 	}
-	for _, step := range u.otherSteps() {
-		if !u.sendOther(step) && !p.consult(decide).Passes() {
-			return
-		}
+	if u.record.Outage == nil {
+		u.readAfterStart()
+		u.awaitMigration(p, decide)
 	}
-	u.readAtEnd()
+	passes := func() bool { return p.consult(decide).Passes() }
+	if !passes() {
+		return
+	}
+	u.sendRest(true, passes)
 	p.addRemarks(p.consult(decide))
+
+	// These checks come last, so that an accepted failure of theirs hides nothing else.
+	if len(u.before) == 0 && !u.rolls && !p.system.hasFired(anyFault) {
+		p.report(judge.VersionConflicts(u.from.Name, p.system.Upgrade.Conflicts))
+	}
+	p.judgeExits(took)
+}
+
+// startedReplicas returns the replicas that an upgrade starts at the same time.
+func (u *upgrader) startedReplicas() []string {
+	return slices.DeleteFunc(slices.Concat(u.model.starts.replicas...), func(node string) bool {
+		return u.system.machine(node).Deployed == 0
+	})
 }
 
 // playReference sends the same requests to one release, which only restarts.
@@ -60,17 +78,33 @@ func (u *upgrader) playReference() {
 	if u.sendFirstSteps() != nil {
 		return
 	}
-	u.stop()
-	if u.start(false); u.record.Outage != nil {
-		return
+	u.stop(u.spared())
+	if u.start(false); u.record.Outage == nil {
+		u.readAfterStart()
+		u.sendRest(false, func() bool { return true })
 	}
-	u.readAfterStart()
-	for _, step := range u.otherSteps() {
-		if u.system.Upgrade.From == nil || !slices.Contains(u.from.lacking, step) {
-			u.sendOther(step)
+}
+
+// sendRest sends the other steps, and reads at the end. It gives up once passes reports false.
+func (u *upgrader) sendRest(upgrades bool, passes func() bool) {
+	for _, step := range u.otherSteps(len(u.steps)) {
+		isLacking := !upgrades && u.system.Upgrade.From != nil && slices.Contains(u.from.lacking, step)
+		if u.rolls {
+			if !u.takeTurn(step, isLacking, passes) {
+				return
+			}
+		} else if !isLacking && !u.sendOther(step) && !passes() {
+			return
 		}
 	}
-	u.readAtEnd()
+	if u.rolls {
+		u.record.Mixed.IsOver = true
+		u.stop(u.from.rollout.first)
+		u.start(upgrades)
+	}
+	if u.record.Outage == nil {
+		u.readAtEnd()
+	}
 }
 
 // sendFirstSteps returns the answer of the first step that fails, or nil.
@@ -110,8 +144,9 @@ func awaitsUpgrade(c *Call) *answer {
 // of the upgrade.
 const downtime = 3 * time.Second
 
-func (u *upgrader) stop() {
-	u.system.inEvent(func(done func()) { u.system.Upgrade.Stop(u.from.replaced, done) })
+// stop stops the commands that the upgrade replaces, except on some nodes.
+func (u *upgrader) stop(spared []string) {
+	u.system.inEvent(func(done func()) { u.system.Upgrade.Stop(u.from.replaced, spared, done) })
 	time.Sleep(downtime)
 }
 
@@ -125,8 +160,11 @@ func (u *upgrader) start(upgrades bool) {
 		s.Backoff.IsOn, s.Backoff.HasServed = true, false
 		done()
 	})
+	if u.order != nil {
+		u.startInTurn()
+	}
 	isReady := hasStarted && (u.awaitQuickStart() || u.awaitSlowStart())
-	u.record.IsLate = s.now()-began > 2*u.model.settle
+	u.record.IsLate = u.record.IsLate || s.now()-began > 2*u.model.settle
 	u.record.WasInterrupted = s.circumstances().HadFault
 	inSimulator(func() {
 		endExits()
@@ -134,9 +172,27 @@ func (u *upgrader) start(upgrades bool) {
 		if !isReady {
 			u.record.Outage = (*judge.Trouble)(s.Upgrade.Problem(u.record.WasInterrupted))
 		}
-		u.record.Exit, u.record.Replicas = (*judge.Trouble)(s.Upgrade.FirstExit()), s.Upgrade.Servers()
+		u.record.Exit = cmp.Or(u.record.Exit, (*judge.Trouble)(s.Upgrade.FirstExit()))
+		u.record.Replicas = s.Upgrade.Servers()
 		s.Upgrade.TakeFailedStatement()
 	})
+}
+
+// startInTurn delays some replicas for a control run, and waits until the last of them starts.
+func (u *upgrader) startInTurn() {
+	s := u.system
+	var last time.Duration
+	s.inEvent(func(done func()) {
+		for _, node := range u.order.later {
+			s.Startup.Delay(s.machine(node), u.order.delayOf(node))
+			last = s.now() + u.order.delayOf(node)
+		}
+		done()
+	})
+	for pause := time.Millisecond; s.now() < last; pause = min(2*pause, moment) {
+		s.Startup.Advance()
+		time.Sleep(pause)
+	}
 }
 
 // staysUp reports whether the new processes keep running while they settle. A program may listen before it migrates,
@@ -179,26 +235,37 @@ func (u *upgrader) awaitSlowStart() (isReady bool) {
 }
 
 func (u *upgrader) readAfterStart() {
-	u.record.After = u.read()
+	if u.rolls {
+		u.record.Mixed = &judge.Mixed{OldNodes: u.from.rollout.last, ReadsOld: u.from.rollout.readsOld}
+	}
+	u.record.After = u.readAll()
 	u.noteTrouble(judge.OfReads)
 }
 
+func (u *upgrader) readAll() *judge.Reading {
+	if u.rolls {
+		return u.readBothReleases(false)
+	}
+	return u.read()
+}
+
 // awaitMigration reads until the state is right, because a migration may go on in the background. If that never
-// happens, the record keeps its first reading.
+// happens, the record keeps its first reading. In a rolling upgrade, only the data on the new
+// release gets that time.
 func (u *upgrader) awaitMigration(p *player, decide func(*judge.Spec) judge.Verdict) {
 	failure := func() (f *judge.Failure) {
 		inSimulator(func() { f = decide(p.spec).Failure })
 		return f
 	}
 	first, wrong, patience := u.record.After, failure(), judge.Covered
-	if wrong == nil {
+	if wrong == nil || u.rolls && (wrong.Outage != "" || wrong.Promise == judge.OldReleaseGoesOn) {
 		return
 	}
 	if u.record.WasInterrupted {
 		patience = u.model.leaseTime()
 	}
 	u.system.poll(u.limitOf(patience), func() bool {
-		u.record.After = u.read()
+		u.record.After = u.readAll()
 		return failure() == nil
 	})
 	if failure() != nil {
@@ -208,13 +275,7 @@ func (u *upgrader) awaitMigration(p *player, decide func(*judge.Spec) judge.Verd
 	}
 }
 
-// otherSteps returns the steps that follow the upgrade.
-func (u *upgrader) otherSteps() []int {
-	isSent := func(step int) bool { return slices.Contains(u.before, step) }
-	return slices.DeleteFunc(judge.FirstSteps(len(u.steps)).Steps(), isSent)
-}
-
-// sendOther sends such a step, and reports whether it has ended as listed.
+// sendOther sends a step after the upgrade, and reports whether it has ended as listed.
 func (u *upgrader) sendOther(step int) bool {
 	got := u.send(step)
 	u.record.Answers[step] = &got.Answer

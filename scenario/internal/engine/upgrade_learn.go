@@ -24,14 +24,42 @@ type oldRelease struct {
 	lackingReads      []string
 	refusals          []string // describe the steps and the reads that it lacks
 	readsChangeData   bool
+	rollout           *rollout // is nil until a rolling upgrade needs it
 
 	// quick has one run of each release with all accepted steps. Its early readings serve the upgrades after
 	// fewer steps.
 	quick judge.Releases
 
 	thorough      map[string]*judge.Releases // by upgrade.key
+	sampled       map[string]*judge.Releases // likewise; one run of each release, for rolling upgrades
 	interruptions map[string][]plannedRun    // likewise
 	failures      map[string]*kernel.Failure // see runner.failureOfUpgrade
+}
+
+// UpgradeFrom implements scenario.Scenario.UpgradeFrom.
+func (s *Scenario) UpgradeFrom(revision string) { s.setUpgrade(mention{revision, callerPlace()}) }
+
+// RollingUpgradeFrom implements scenario.Scenario.RollingUpgradeFrom.
+func (s *Scenario) RollingUpgradeFrom(revision string) {
+	s.isRolling = true
+	s.setUpgrade(mention{revision, callerPlace()})
+}
+
+func (s *Scenario) setUpgrade(from mention) {
+	switch {
+	case from.name == "":
+		s.mistake(from.place, `%s needs a git revision, or "latest"`, s.upgradeMethod())
+	case s.upgradeFrom.name != "":
+		s.mistake(from.place, "the scenario already upgrades from %s; give each release a test of its own", s.upgradeFrom.name)
+	}
+	s.upgradeFrom = from
+}
+
+func (s *Scenario) upgradeMethod() string {
+	if s.isRolling {
+		return "RollingUpgradeFrom"
+	}
+	return "UpgradeFrom"
 }
 
 // upgradeError adds the line of [Scenario.UpgradeFrom] to an error, which may be nil.
@@ -41,7 +69,7 @@ func (s *Scenario) upgradeError(err error) error {
 			"World.Command", err)
 	}
 	if err != nil {
-		return fmt.Errorf("scenario: %s: UpgradeFrom(%q): %w", s.upgradeFrom.place, s.upgradeFrom.name, err)
+		return fmt.Errorf("scenario: %s: %s(%q): %w", s.upgradeFrom.place, s.upgradeMethod(), s.upgradeFrom.name, err)
 	}
 	return nil
 }
@@ -58,6 +86,9 @@ func (s *Scenario) checkRevision() error {
 func (l *learner) learnOldRelease() (err error) {
 	if revision := l.scenario.upgradeFrom.name; revision != "" {
 		l.old, err = l.oldReleaseOf(revision)
+	}
+	if err == nil && l.scenario.isRolling {
+		err = l.learnRollout(l.old)
 	}
 	return l.scenario.upgradeError(err)
 }
@@ -76,6 +107,7 @@ func (r *runner) oldReleaseOf(revision string) (*oldRelease, error) {
 		Release:       release,
 		accepted:      judge.FirstSteps(len(r.model.steps)).Steps(),
 		thorough:      map[string]*judge.Releases{},
+		sampled:       map[string]*judge.Releases{},
 		interruptions: map[string][]plannedRun{},
 		failures:      map[string]*kernel.Failure{},
 	}
@@ -188,7 +220,7 @@ func (o *oldRelease) errorOf(x *run.Result, problem string) error {
 
 // learnReferences makes the quick references, and learns what varies in the old release.
 func (r *runner) learnReferences(o *oldRelease) error {
-	m, all, shifted := r.model, &upgrade{o, o.accepted, true}, o.quick.Old
+	m, all, shifted := r.model, &upgrade{from: o, before: o.accepted, isRead: true}, o.quick.Old
 	old, x := r.restartOf(all, variation{from: o.Release, isRecorded: true})
 	if old.End == nil {
 		return o.errorOf(x, "fails its own steps or a clean restart, without a fault; name another revision")
@@ -228,6 +260,9 @@ func (r *runner) restartOf(plan *upgrade, v variation) (*judge.Upgrade, *run.Res
 // quickReferences returns references that need no further run, or nil. With a cache or a slow job, the early
 // readings do not show the state after their steps.
 func (o *oldRelease) quickReferences(m *model, u *upgrade) *judge.Releases {
+	if u.rolls {
+		return o.sampled[u.key()]
+	}
 	n, quick := len(u.before), o.quick
 	if n > len(o.accepted) || !slices.Equal(u.before, o.accepted[:n]) || len(m.changeLate) > 0 || quick.Fresh.End == nil {
 		return nil
@@ -244,28 +279,38 @@ func (o *oldRelease) quickReferences(m *model, u *upgrade) *judge.Releases {
 	return &quick
 }
 
-// makeThorough makes the references that confirm a difference. Together they have as many runs as another thorough
-// reference.
-func (r *runner) makeThorough(u *upgrade) {
+// addReferencesOf makes the references that a verdict has missed. One run of each release is
+// enough for most rolling upgrades.
+func (r *runner) addReferencesOf(u *upgrade) {
+	if o := u.from; u.rolls && o.sampled[u.key()] == nil {
+		o.sampled[u.key()] = r.sampleReleases(u, 1)
+	} else {
+		o.thorough[u.key()] = r.sampleReleases(u, thoroughSamples/2)
+	}
+}
+
+// sampleReleases sends the requests of an upgrade to each release by itself, count times.
+func (r *runner) sampleReleases(u *upgrade, count int) *judge.Releases {
 	o := u.from
 	refs := o.quick
-	refs.Key, refs.Mask = u.key(), refs.Mask.Clone()
+	refs.Key, refs.Mask = fmt.Sprint(u.key(), " ", count), refs.Mask.Clone()
 	sample := func(from *previous.Release) (first *judge.Upgrade) {
-		for n := range thoroughSamples / 2 {
+		for n := range count {
 			record, x := r.restartOf(u, variation{from: from, number: n * modelRuns, isShifted: n == 1})
-			r.model.referenceWork[u.key()] += x.Work()
+			r.model.referenceWork[refs.Key] += x.Work()
 			if n == 0 {
 				first = record
 			} else if first.End != nil && record.End != nil {
 				refs.Mask.Learn(record.After.State, first.After.State)
 				refs.Mask.Learn(record.End.State, first.End.State)
+				learnTurns(refs.Mask, record.Mixed, first.Mixed)
 			}
 		}
 		return first
 	}
 	refs.Old, refs.Fresh = sample(o.Release), sample(nil)
 	learnVolatile(&refs)
-	o.thorough[u.key()] = &refs
+	return &refs
 }
 
 // fullest returns after how many steps the old release shows the most data.

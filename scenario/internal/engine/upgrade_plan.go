@@ -20,20 +20,37 @@ type upgrade struct {
 	from   *oldRelease
 	before []int
 	isRead bool // before the first step and after each step
+
+	// In a rolling upgrade, the other steps come while both releases are running.
+	rolls bool
+	toOld []int // go to an old replica; a step that is also in before is sent twice
 }
 
-func (u *upgrade) key() string { return fmt.Sprint("upgrade ", u.before, u.isRead) }
+func (u *upgrade) key() string { return fmt.Sprint("upgrade ", u.before, u.isRead, u.rolls, u.toOld) }
+
+// otherSteps returns the steps that follow the upgrade, for a scenario with so many steps.
+func (u *upgrade) otherSteps(count int) []int {
+	isDone := func(step int) bool { return slices.Contains(u.before, step) && !slices.Contains(u.toOld, step) }
+	return slices.DeleteFunc(judge.FirstSteps(count).Steps(), isDone)
+}
 
 // schedule returns the schedule of the upgrade. It has the commit and the steps, so a pin keeps its meaning when
 // the repository gets a tag, or the scenario a step.
 func (u *upgrade) schedule(s *Scenario) *fault.Schedule {
 	choices := []kernel.Choice{{Point: choice.UpgradePrefix + u.from.Commit, Value: 1}}
-	for _, i := range u.before {
-		point := choice.OldStepPrefix + strings.ToValidUTF8(s.steps[i].name, "")
-		choices = append(choices, kernel.Choice{Point: point, Of: kernel.KeyOf(s.steps[i].id), Value: 1})
+	addSteps := func(prefix string, steps []int) {
+		for _, i := range steps {
+			point := prefix + strings.ToValidUTF8(s.steps[i].name, "")
+			choices = append(choices, kernel.Choice{Point: point, Of: kernel.KeyOf(s.steps[i].id), Value: 1})
+		}
 	}
+	addSteps(choice.OldStepPrefix, u.before)
 	if u.isRead {
 		choices = append(choices, kernel.Choice{Point: choice.OldReads, Value: 1})
+	}
+	if u.rolls {
+		choices = append(choices, kernel.Choice{Point: choice.Rolling, Value: 1})
+		addSteps(choice.OldReplicaPrefix, u.toOld)
 	}
 	return &fault.Schedule{Seed: variation{}.seed(), Choices: choices}
 }
@@ -57,15 +74,27 @@ func (r *runner) upgradeIn(s *fault.Schedule) (_ *upgrade, err error) {
 			}
 		case c.Point == choice.OldReads:
 			u.isRead = true
+		case c.Point == choice.Rolling:
+			u.rolls = true
+		case strings.HasPrefix(c.Point, choice.OldReplicaPrefix):
+			u.toOld = append(u.toOld, r.model.scenario.oldStepOf(c))
 		case choice.OfUpgrade(c):
 			u.before = append(u.before, r.model.scenario.oldStepOf(c))
 		}
 	}
 	switch slices.Sort(u.before); {
-	case slices.Contains(u.before, -1):
+	case slices.Contains(u.before, -1), slices.Contains(u.toOld, -1):
 		return nil, errChangedStep
 	case u.from == nil:
 		return nil, nil
+	case !u.rolls:
+		u.toOld = nil
+		return u, nil
+	}
+	slices.Sort(u.toOld)
+	u.toOld = slices.DeleteFunc(u.toOld, func(step int) bool { return slices.Contains(u.from.lacking, step) })
+	if err := r.learnRollout(u.from); err != nil {
+		return nil, fmt.Errorf("scenario: the schedule has a rolling upgrade: %w", err)
 	}
 	return u, nil
 }
@@ -80,7 +109,11 @@ func (r *runner) prepareUpgrade(p *player, u *upgrade) (play func()) {
 			p.system.Sim.ChoicePoint(made.Point).SettleOf(0, made.Of, 1)
 		}
 	}
-	plan.SetLengths(m.lengthOf(judge.FirstSteps(len(m.steps)))+downtime+m.settle, m.settle)
+	length := m.lengthOf(judge.FirstSteps(len(m.steps))) + downtime + m.settle
+	if u.rolls {
+		length += downtime + m.settle
+	}
+	plan.SetLengths(length, m.settle)
 	p.upgrade = u
 	p.system.Sim.OnCall(func(kernel.Site) {}) // only a run that watches calls learns of failed statements
 	return func() { sendUpgrade(p, u) }
@@ -110,9 +143,9 @@ func trialOfUpgrade(m *model, steps int, what string) *trial {
 // other data without them, so that is tried too.
 func plainUpgrades(r *runner, t *trial) []plannedRun {
 	m := r.model
-	runs := []plannedRun{r.planUpgrade(&upgrade{m.old, t.before, true}, true)}
+	runs := []plannedRun{r.planUpgrade(&upgrade{from: m.old, before: t.before, isRead: true}, true)}
 	if m.old.readsChangeData {
-		runs = append(runs, r.planUpgrade(&upgrade{m.old, t.before, false}, true))
+		runs = append(runs, r.planUpgrade(&upgrade{from: m.old, before: t.before}, true))
 	}
 	return runs
 }
@@ -135,7 +168,7 @@ func interruptedUpgrades(m *model) (trials []*trial) {
 }
 
 func interruptions(r *runner, t *trial) []plannedRun {
-	u := &upgrade{r.model.old, t.before, true}
+	u := &upgrade{from: r.model.old, before: t.before, isRead: true}
 	runs := r.interruptionsOf(u)
 	t.work[t.id()] = r.model.referenceWork["survey of "+u.key()]
 	if len(runs) == 0 || r.breaksService(u) {
@@ -147,7 +180,10 @@ func interruptions(r *runner, t *trial) []plannedRun {
 // breaksService reports whether an upgrade ends in an outage even without a fault.
 func (r *runner) breaksService(u *upgrade) bool {
 	f := r.failureOfUpgrade(u, u.schedule(r.model.scenario), nil)
-	return f != nil && (failure.KeyOf(f).Breach == nil || failure.KeyOf(f).Breach.Outage != "")
+	if f == nil || f.Check == string(judge.StartTogether) || f.Check == string(judge.VersionsAreInOrder) {
+		return false
+	}
+	return failure.KeyOf(f).Breach == nil || failure.KeyOf(f).Breach.Outage != ""
 }
 
 // interruptionsOf returns a run for each fault at each change that the new release makes when it starts. If several
@@ -163,7 +199,7 @@ func (r *runner) interruptionsOf(plan *upgrade) (runs []plannedRun) {
 		if u = newUpgrader(c, plan); u.sendFirstSteps() != nil {
 			return
 		}
-		u.stop()
+		u.stop(nil)
 		s := c.system
 		inSimulator(func() {
 			survey = s.Machines.Injector.Survey(s.Plan.Rules().ForPrograms().Without(s.Plan.SparedAtStart...), s.Services.Reliable(), nil)
@@ -192,8 +228,12 @@ func (r *runner) interruptionsOf(plan *upgrade) (runs []plannedRun) {
 }
 
 // checkUpgrade makes a planned run. A run that fails stands for the run with the fewest steps that fails alike.
+// A rolling upgrade is left to the shrinker, because each variant needs references of its own.
 func checkUpgrade(r *runner, c run.Config) *run.Result {
-	u, _ := r.upgradeIn(c.Replay) // the model has planned it
+	u, _ := r.upgradeIn(c.Replay)                  // the model has planned it
+	if u.rolls && u.from.sampled[u.key()] == nil { // This saves a run that would only ask for them.
+		r.addReferencesOf(u)
+	}
 	_, isKnown := u.from.failures[keyOfRun(c.Replay, c.Excused)]
 	if isWhole := c.Limit == 0 && c.Until == 0 && c.Debugger == nil; isWhole && !isKnown {
 		x := r.check(c)
@@ -202,7 +242,7 @@ func checkUpgrade(r *runner, c run.Config) *run.Result {
 		}
 		c.Silent = true
 	}
-	if f := r.failureOfUpgrade(u, c.Replay, c.Excused); f != nil {
+	if f := r.failureOfUpgrade(u, c.Replay, c.Excused); f != nil && !u.rolls {
 		c.Replay = r.fewestSteps(u, c, f)
 	}
 	return r.check(c)
@@ -212,7 +252,7 @@ func checkUpgrade(r *runner, c run.Config) *run.Result {
 func (r *runner) fewestSteps(u *upgrade, c run.Config, f *kernel.Failure) *fault.Schedule {
 	best := c.Replay
 	try := func(before []int, isRead bool) bool {
-		smaller := &upgrade{u.from, before, isRead}
+		smaller := &upgrade{from: u.from, before: before, isRead: isRead}
 		s := r.withFaultOf(best, smaller)
 		if s == nil || !failure.Same(r.failureOfUpgrade(smaller, s, c.Excused), f) {
 			return false

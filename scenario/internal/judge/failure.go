@@ -49,6 +49,7 @@ type Failure struct {
 	Subject string // the name of the step or the pair that has broken it; empty for the whole service
 	Steps   []int  // of that subject; of a pair, only the step that was held up
 	Job     string // the name of the job that the step has raced with; may be empty
+	Node    string // the server that is to blame; may be empty
 	Message string // pins store its first line
 	// Headline replaces that line in reports. It is empty if the line is short and plain.
 	Headline string

@@ -47,6 +47,7 @@ const (
 	oldReleaseIgnoresInput
 	newField
 	renumbered
+	unknownToOldRelease
 )
 
 // Severity says how a pass reports a tolerance that it has needed.
@@ -261,7 +262,7 @@ var tolerances = [...]struct {
 
 	// Upgrades
 	exitsDuringUpgrade: {
-		what:     "A process exits once during an upgrade.",
+		what:     "A process exits once during an upgrade, and no other replica is the cause.",
 		reason:   "Its supervisor starts it again.",
 		severity: Warning,
 		format:   "%s exits during the upgrade from %s, and becomes ready only after a restart",
@@ -296,6 +297,12 @@ var tolerances = [...]struct {
 		reason:   "A migration that rebuilds a table moves its counter.",
 		severity: Warning,
 		format:   "new items get other IDs after the upgrade from %s than in a fresh install: %v",
+	},
+	unknownToOldRelease: {
+		what:     "An old replica shows other data after a step that only the new release has.",
+		reason:   "No run of the old release has that data. Its reads must still succeed.",
+		severity: Note,
+		format:   "the data on the old replicas is not compared after %s, because %s lacks that step",
 	},
 }
 

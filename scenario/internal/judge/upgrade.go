@@ -12,9 +12,11 @@ import (
 
 // The promises of an upgrade.
 const (
-	UpgradeStarts    Promise = "the new release becomes ready"
-	UpgradeKeepsData Promise = "the upgrade keeps the data"
-	UpgradeGoesOn    Promise = "the steps work after the upgrade"
+	UpgradeStarts      Promise = "the new release becomes ready"
+	UpgradeKeepsData   Promise = "the upgrade keeps the data"
+	UpgradeGoesOn      Promise = "the steps work after the upgrade"
+	OldReleaseGoesOn   Promise = "the old release works beside the new release"
+	VersionsAreInOrder Promise = "the migrations have valid versions"
 )
 
 // Upgrade is the record of a run that stops the service after some steps, and starts it again. In a reference run,
@@ -37,6 +39,9 @@ type Upgrade struct {
 	End     *Reading
 	// Troubles has the statements that have failed during a step, and for the key [OfReads] during the last reads.
 	Troubles map[int]*Trouble
+
+	// Mixed is nil unless the upgrade is rolling. It then has the other steps in place of Answers.
+	Mixed *Mixed
 }
 
 // OfReads is a key of [Upgrade.Troubles].
@@ -76,6 +81,9 @@ func (u *Upgrade) Rewritten(mask *state.Mask) []state.Difference {
 func Upgraded(s *Spec, u *Upgrade, quick, thorough *Releases) Verdict {
 	if u.Outage == nil && quick != nil {
 		if v := decide(s, func(j *judge) *Failure { return j.compareUpgrade(u, quick) }); v.Passes() {
+			if quick.Key != "" {
+				v.Used = []string{quick.Key}
+			}
 			return v
 		}
 	}
@@ -90,6 +98,21 @@ func Upgraded(s *Spec, u *Upgrade, quick, thorough *Releases) Verdict {
 		j.verdict.Used = []string{thorough.Key}
 		return j.compareUpgrade(u, thorough)
 	})
+}
+
+// VersionConflicts returns the failure for migration files that a tool would skip or refuse, or nil
+// if there are none.
+func VersionConflicts(from string, conflicts []string) *Failure {
+	if len(conflicts) == 0 {
+		return nil
+	}
+	all := strings.Join(conflicts, "; ")
+	return &Failure{
+		Promise: VersionsAreInOrder,
+		Outage:  all,
+		Message: all + "\non a database of " + from + ", tools such as golang-migrate and goose skip or refuse such a file" +
+			"\nif your tool allows it, accept this finding",
+	}
 }
 
 func (j *judge) notReady(u *Upgrade) *Failure {
@@ -121,6 +144,9 @@ func (j *judge) compareUpgrade(u *Upgrade, r *Releases) *Failure {
 		j.tolerate(releaseFailsAlone, j.stepsBefore(u))
 		return nil
 	}
+	if u.Mixed != nil {
+		return j.compareMixed(u, r)
+	}
 	after := j.diffUpgraded(u, r, u.After, r.Old.After, r.Fresh.After)
 	j.noteNew(u, after.New)
 	if len(after.Wrong) > 0 {
@@ -137,7 +163,7 @@ func (j *judge) compareUpgrade(u *Upgrade, r *Releases) *Failure {
 		switch got, usual := u.Answers[step], r.Fresh.Answers[step]; {
 		case got == nil:
 		case got.IsServerFailure() && !usual.IsServerFailure():
-			return j.failedAfterUpgrade(u, step, usual)
+			return j.failedAfterUpgrade(u, step, got, usual)
 		case s.EndsAsListed(got) == s.EndsAsListed(usual):
 		case !s.EndsAsListed(usual), u.IsLate && len(r.Timed) > 0:
 			return nil // the run has left its references
@@ -145,7 +171,7 @@ func (j *judge) compareUpgrade(u *Upgrade, r *Releases) *Failure {
 			j.tolerate(oldReleaseIgnoresInput, s.Name, cmp.Or(got.Problem, "a success"), u.From)
 			return nil
 		default:
-			return j.failedAfterUpgrade(u, step, usual)
+			return j.failedAfterUpgrade(u, step, got, usual)
 		}
 	}
 	if u.End == nil {
@@ -162,8 +188,9 @@ func (j *judge) noteNew(u *Upgrade, differences []state.Difference) {
 
 // hasIgnoredInput reports whether the old release has accepted a step, and has dropped a value of its request.
 func (j *judge) hasIgnoredInput(u *Upgrade, inherited []state.Difference) bool {
+	steps := slices.Concat(u.Steps, u.Mixed.stepsOfOld())
 	return slices.ContainsFunc(inherited, func(d state.Difference) bool {
-		return slices.ContainsFunc(u.Steps, func(step int) bool { return d.IsSetBy(j.Steps[step].Request) })
+		return slices.ContainsFunc(steps, func(step int) bool { return d.IsSetBy(j.Steps[step].Request) })
 	})
 }
 
@@ -237,8 +264,7 @@ func (j *judge) changed(u *Upgrade, got *Reading, wrong []state.Difference, when
 // afterUpgrade keeps an outage from standing for the same error in other kinds of runs.
 const afterUpgrade = "after the upgrade: "
 
-func (j *judge) failedAfterUpgrade(u *Upgrade, step int, usual *Answer) *Failure {
-	got := u.Answers[step]
+func (j *judge) failedAfterUpgrade(u *Upgrade, step int, got, usual *Answer) *Failure {
 	f := &Failure{
 		Promise: UpgradeGoesOn,
 		Steps:   []int{step},
@@ -255,7 +281,9 @@ func (j *judge) failedAfterUpgrade(u *Upgrade, step int, usual *Answer) *Failure
 // describeUpgrade returns the last lines of a failure. The first line has no tag, because pins store that line.
 func (j *judge) describeUpgrade(u *Upgrade) string {
 	text := fmt.Sprintf("\nthe upgrade from %s to the working tree came after %s", u.From, j.stepsBefore(u))
-	if u.Replicas > 1 {
+	if u.Mixed != nil {
+		text += u.Mixed.describe(j.Steps)
+	} else if u.Replicas > 1 {
 		text += fmt.Sprintf("\n%d servers of the new release have started", u.Replicas)
 	}
 	if u.WasInterrupted {

@@ -87,6 +87,10 @@ func (rd *sqlReader) readSQL(r *kernel.Record) {
 	switch {
 	case r.Kind == "sql/statement":
 		rd.addStatement(r, l, t, connection)
+	case phrase.Attr(r, "preparing") != "" && (t.session == nil || !t.session.running()):
+		e := rd.traffic.addMessage(r, l, primary, phrase.Attr(r, "preparing"))
+		e.serves, e.lines = client.serves, client.lines
+		rd.answerStatement(r, e, "ERROR: "+phrase.Attr(r, "text"))
 	case t.last == nil: // the connection is refused, or ends between statements
 		t.last = rd.traffic.addMessage(r, l, primary, "connect")
 		rd.answerStatement(r, t.last, "ERROR: "+phrase.Attr(r, "text"))

@@ -38,7 +38,7 @@ func (p *Plan) enterPhase(phase run.Phase) []fault.Fault {
 	if phase == run.StartUpPhase { // there are no clients yet that could overtake a call or hang up
 		rules = rules.Without(fault.Pause, fault.HoldCall, fault.HangUp).Without(p.SparedAtStart...)
 		for i := range faults {
-			faults[i].ID += "/" + startUpID
+			faults[i] = InStartUp(faults[i])
 		}
 	}
 	p.survey = p.injector.Survey(rules, p.services.Reliable(), faults)

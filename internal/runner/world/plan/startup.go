@@ -18,6 +18,12 @@ const startUpID = "start-up#1"
 // isOfStartUp reports whether a fault belongs to the start-up phase.
 func isOfStartUp(f fault.Fault) bool { return strings.HasSuffix(f.ID, startUpID) }
 
+// InStartUp returns a fault as a part of the start-up phase.
+func InStartUp(f fault.Fault) fault.Fault {
+	f.ID += "/" + startUpID
+	return f
+}
+
 // ArmStartUp plans the faults of the start-up phase, and returns them. took is how long a start without faults
 // takes. chooseCold decides whether the run begins with empty disks; only such a run gets a random crash.
 func (p *Plan) ArmStartUp(took time.Duration, chooseCold func() bool) (faults []fault.Fault, err error) {

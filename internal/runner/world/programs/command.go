@@ -25,12 +25,13 @@ type Command struct {
 	Forwards image.Forwards
 	Machines []*machines.Machine
 
-	set *Set
+	set      *Set
+	deployed map[*machines.Machine]Form // overrides Form for the machines that an upgrade has reached
 }
 
 // NewCommand returns a command that has no machines yet.
 func (p *Set) NewCommand(name string, args []string) *Command {
-	c := &Command{Name: name, Form: Form{Args: args}, set: p}
+	c := &Command{Name: name, Form: Form{Args: args}, set: p, deployed: map[*machines.Machine]Form{}}
 	p.commands = append(p.commands, c)
 	return c
 }
@@ -86,7 +87,7 @@ func (c *Command) program(call, pkg string, replica int, args []string) kernel.F
 // launch says how a process of the command starts.
 func (c *Command) launch(m *machines.Machine, args []string) simgo.Launch {
 	launch := image.Launch(m.Name(), args, c.Env)
-	launch.Dir, launch.Prepare = c.Dir, func() error { return c.files().Restore(m.Disk) }
+	launch.Dir, launch.Prepare = c.Dir, func() error { return c.formOf(m).files().Restore(m.Disk) }
 	launch.ClearEnv, launch.Start = c.ClearEnv, c.Forwards.Start
 	for _, forward := range c.Forwards {
 		from, to := forward.Ends()

@@ -35,20 +35,33 @@ func (p *Set) Commands() []*Command { return p.commands }
 // Become gives the command another form. Its machines must be down.
 func (c *Command) Become(form Form) error {
 	for _, m := range c.Machines {
-		program, err := c.set.Runtime.Command(form.Package, func() simgo.Launch { return c.launch(m, form.Args) })
-		if m.IsVacant = form.Package == ""; m.IsVacant {
-			program = machines.Idle
-		} else if err != nil {
-			return err
-		}
-		m.SetFactory(program)
-		m.Deployed = c.set.sim.Now()
-		if err := c.files().Replace(m.Disk, form.files()); err != nil {
+		if err := c.Deploy(m, form); err != nil {
 			return err
 		}
 	}
 	c.Form = form
 	return nil
+}
+
+// Deploy gives one machine of the command another form. The machine must be down.
+func (c *Command) Deploy(m *machines.Machine, form Form) error {
+	program, err := c.set.Runtime.Command(form.Package, func() simgo.Launch { return c.launch(m, form.Args) })
+	if m.IsVacant = form.Package == ""; m.IsVacant {
+		program = machines.Idle
+	} else if err != nil {
+		return err
+	}
+	m.SetFactory(program)
+	former := c.formOf(m)
+	m.Deployed, c.deployed[m] = c.set.sim.Now(), form
+	return former.files().Replace(m.Disk, form.files())
+}
+
+func (c *Command) formOf(m *machines.Machine) Form {
+	if form, ok := c.deployed[m]; ok {
+		return form
+	}
+	return c.Form
 }
 
 // Exits returns how programs have ended by themselves, except for the programs that an upgrade has replaced.

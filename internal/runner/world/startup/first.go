@@ -35,6 +35,9 @@ func (f *First) Done() bool { return f.done }
 // Finish notes that the first start has been made. failure is nil if the system became ready.
 func (f *First) Finish(failure *kernel.Failure) { f.done, f.failure = true, failure }
 
+// Took returns how long the first start has taken, or 0 if there has been none.
+func (f *First) Took() time.Duration { return f.took }
+
 // IsSaved reports whether seeds begin from what the first start has left.
 func (f *First) IsSaved() bool { return f.disks != nil }
 

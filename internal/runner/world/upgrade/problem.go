@@ -31,9 +31,21 @@ type witness struct {
 // keptOutput is how many bytes a witness searches for the error of a statement.
 const keptOutput = 1 << 20
 
-// watch gives each stopped machine a witness.
-func (d *Deployment) watch() {
-	for _, m := range d.machines() {
+// WatchFirstStart follows the first start of all servers as if it came after an upgrade.
+func (d *Deployment) WatchFirstStart() {
+	d.stopped = d.startup.Machines.Group(machines.Servers)
+	d.watch(d.stopped)
+}
+
+// watch gives some machines a witness. A further call only makes the witnesses forget their exits.
+func (d *Deployment) watch(all []*machines.Machine) {
+	if d.witnesses != nil {
+		for _, w := range d.witnesses {
+			w.exits = nil
+		}
+		return
+	}
+	for _, m := range all {
 		w := &witness{machine: m}
 		m.Watch(w)
 		d.witnesses = append(d.witnesses, w)
@@ -72,12 +84,12 @@ func (d *Deployment) ExitOnPanics() (undo func()) {
 	return func() { rt.FailStop = isDeliberate }
 }
 
-// hearPanic reports whether the node has a witness.
+// hearPanic reports whether the node is among the machines that start.
 func (d *Deployment) hearPanic(n *kernel.Node, message string) bool {
 	defer programs.Leave(d.startup.Programs.Enter())
 	w := d.witnessOf(n.Name())
 	w.hear([]byte("panic: " + message))
-	return w.machine != nil
+	return slices.Contains(d.stopped, w.machine)
 }
 
 func (w *witness) hear(b []byte) {
@@ -119,7 +131,7 @@ func (d *Deployment) Exits() (n int) {
 	return n
 }
 
-// IsUp reports whether all machines that were stopped are running again.
+// IsUp reports whether all machines of the replaced commands are running.
 func (d *Deployment) IsUp() bool {
 	return !slices.ContainsFunc(d.machines(), func(m *machines.Machine) bool { return !m.Alive() })
 }
@@ -162,6 +174,14 @@ func (d *Deployment) FirstExit() *Problem {
 		if len(w.exits) > 0 {
 			return &w.exits[0]
 		}
+	}
+	return nil
+}
+
+// LastExitOf describes the last process of a node that has ended since the start, or returns nil.
+func (d *Deployment) LastExitOf(node string) *Problem {
+	if exits := d.witnessOf(node).exits; len(exits) > 0 {
+		return &exits[len(exits)-1]
 	}
 	return nil
 }

@@ -17,16 +17,18 @@ import (
 
 // Deployment is the part of a system that changes from release to release.
 type Deployment struct {
-	From     *previous.Release // nil if the run begins with the working tree
-	Replaced []string          // the names of the commands that the upgrade stops and starts
-	Notes    []string          // say where the old form is not what was released
+	From      *previous.Release // nil if the run begins with the working tree
+	Replaced  []string          // the names of the commands that the upgrade stops and starts
+	Notes     []string          // say where the old form is not what was released
+	Conflicts []string          // describe the migration files that a tool would skip or refuse
 
 	startup    *startup.Phase
 	next       map[*programs.Command]programs.Form
 	migrations []func() *Problem
-	stopped    []*programs.Command
-	witnesses  []*witness // of the machines that have started again
-	problem    *Problem   // of a migration
+	commands   []*programs.Command // are being replaced
+	stopped    []*machines.Machine // belong to those commands; the other machines keep running
+	witnesses  []*witness          // follow all machines of those commands
+	problem    *Problem            // of a migration
 }
 
 // New returns the deployment of a run. from may be nil.
@@ -120,15 +122,17 @@ func (d *Deployment) oldForm(c *programs.Command) (programs.Form, error) {
 }
 
 // Stop sends SIGTERM to the commands with some names, and calls done when all are down.
-func (d *Deployment) Stop(names []string, done func()) {
-	d.stopped = slices.DeleteFunc(slices.Clone(d.startup.Programs.Commands()), func(c *programs.Command) bool {
+// The spared nodes keep running.
+func (d *Deployment) Stop(names, spared []string, done func()) {
+	d.commands = slices.DeleteFunc(slices.Clone(d.startup.Programs.Commands()), func(c *programs.Command) bool {
 		return !slices.Contains(names, c.Name)
 	})
-	d.startup.Machines.Injector.StopCleanly(machines.Nodes(d.machines()), done)
+	d.stopped = slices.DeleteFunc(d.machines(), func(m *machines.Machine) bool { return slices.Contains(spared, m.Name()) })
+	d.startup.Machines.Injector.StopCleanly(machines.Nodes(d.stopped), done)
 }
 
 func (d *Deployment) machines() (all []*machines.Machine) {
-	for _, c := range d.stopped {
+	for _, c := range d.commands {
 		all = append(all, c.Machines...)
 	}
 	return all
@@ -137,21 +141,14 @@ func (d *Deployment) machines() (all []*machines.Machine) {
 // Servers returns how many of the stopped machines run no job.
 func (d *Deployment) Servers() int {
 	isJob := func(m *machines.Machine) bool { return slices.Contains(d.startup.Programs.Jobs(), m) }
-	return len(slices.DeleteFunc(d.machines(), isJob))
+	return len(slices.DeleteFunc(slices.Clone(d.stopped), isJob))
 }
 
-// Start lets [startup.Phase.Advance] start the stopped commands. Unless it upgrades, they keep their release.
-// It reports false if the migration of a service has failed.
+// Start lets [startup.Phase.Advance] start the stopped machines. Unless it upgrades, they keep their release.
+// It reports false if the migration of a service has failed. Each service migrates only once.
 func (d *Deployment) Start(upgrades bool) bool {
-	for _, c := range d.stopped {
-		form := c.Form
-		if upgrades {
-			form = d.next[c]
-			d.record(c)
-		}
-		if err := c.Become(form); err != nil {
-			d.startup.Machines.Sim.Misuse(fmt.Errorf("faultline: cannot deploy %s: %w", c.Name, err))
-		}
+	for _, c := range d.commands {
+		d.deploy(c, upgrades)
 	}
 	if upgrades {
 		for _, migrate := range d.migrations {
@@ -159,16 +156,26 @@ func (d *Deployment) Start(upgrades bool) bool {
 				return false
 			}
 		}
+		d.migrations = nil
 	}
-	d.watch()
-	d.startup.StartAgain(d.machines())
+	d.watch(d.machines())
+	d.startup.StartAgain(d.stopped)
 	return true
 }
 
-// record tells the trace that the machines of a command get the working tree.
-func (d *Deployment) record(c *programs.Command) {
-	sim := d.startup.Machines.Sim
-	for _, m := range c.Machines {
-		sim.Emit(sim.Sym("go/upgrade")).On(m.Node).Done()
+// deploy gives the stopped machines of a command their release.
+func (d *Deployment) deploy(c *programs.Command, upgrades bool) {
+	sim, form := d.startup.Machines.Sim, c.Form
+	stopped := slices.DeleteFunc(slices.Clone(c.Machines), func(m *machines.Machine) bool { return !slices.Contains(d.stopped, m) })
+	if upgrades {
+		form = d.next[c]
+		for _, m := range stopped {
+			sim.Emit(sim.Sym("go/upgrade")).On(m.Node).Done()
+		}
+	}
+	for _, m := range stopped {
+		if err := c.Deploy(m, form); err != nil {
+			sim.Misuse(fmt.Errorf("faultline: cannot deploy %s: %w", c.Name, err))
+		}
 	}
 }

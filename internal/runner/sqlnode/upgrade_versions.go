@@ -1,0 +1,138 @@
+package sqlnode
+
+import (
+	"errors"
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+var (
+	// These match two kinds of Flyway's migrations.
+	repeatable, baseline = regexp.MustCompile(`^R__`), regexp.MustCompile(`^B\d[\d._]*(__|\.)`)
+	// versioned matches the version of a file of golang-migrate or goose, or of Flyway, and its title.
+	versioned = regexp.MustCompile(`^(?:(\d+)|[VB](\d+(?:[._]\d+)*))(?:(_.*)|\.\D.*)$`)
+	// fillsGaps matches the files of dbmate and sql-migrate. These tools apply a file whatever its version is.
+	fillsGaps = regexp.MustCompile(`(?im)^\s*--\s*(migrate:up|\+migrate\s+up)`)
+)
+
+// migration is a file of Options.Migrations.
+type migration struct {
+	Script
+	name    string   // is the path within the directory
+	version []uint64 // is nil if only the name identifies the file
+	title   string   // follows the version; may be empty
+}
+
+func readMigrations(dir string) (all []migration, _ error) {
+	scripts, err := Sources{Migrations: dir}.Read()
+	for _, s := range scripts {
+		m := migration{Script: s}
+		m.name, _ = filepath.Rel(dir, s.Source) // The file is below that directory.
+		if match := versioned.FindStringSubmatch(filepath.Base(m.name)); match != nil {
+			for part := range strings.SplitSeq(strings.ReplaceAll(match[1]+match[2], "_", "."), ".") {
+				n, _ := strconv.ParseUint(part, 10, 64) // The largest number stands for larger numbers.
+				m.version = append(m.version, n)
+			}
+			m.title = match[3]
+		}
+		all = append(all, m)
+	}
+	return all, err
+}
+
+func (m migration) hasNameOf(other migration) bool { return m.name == other.name }
+
+func (m migration) hasVersionOf(other migration) bool {
+	return m.version != nil && slices.Equal(m.version, other.version)
+}
+
+func (m migration) isTwinOf(other migration) bool {
+	return m.hasVersionOf(other) && !m.hasNameOf(other)
+}
+
+// origin returns the applied migration that a file continues, or nil. all are today's files.
+func (m migration) origin(applied, all []migration) *migration {
+	if i := slices.IndexFunc(applied, m.hasNameOf); i >= 0 {
+		return &applied[i]
+	}
+	gone := slices.DeleteFunc(slices.Clone(applied), func(old migration) bool { return slices.ContainsFunc(all, old.hasNameOf) })
+	for _, fits := range []func(migration) bool{
+		func(old migration) bool { return old.SQL == m.SQL && m.hasVersionOf(old) },
+		func(old migration) bool { return old.SQL == m.SQL },
+		func(old migration) bool { return old.title == m.title && m.hasVersionOf(old) },
+	} {
+		if i := slices.IndexFunc(gone, fits); i >= 0 {
+			return &gone[i]
+		}
+	}
+	return nil
+}
+
+// conflict says why a tool that compares versions would skip or refuse a file, or returns "".
+func (m migration) conflict(applied, all []migration) string {
+	origin, twin := m.origin(applied, all), slices.IndexFunc(all, m.isTwinOf)
+	last := slices.MaxFunc(applied, func(a, b migration) int { return slices.Compare(a.version, b.version) })
+	switch {
+	case m.version == nil:
+	case origin != nil && origin.version != nil && !m.hasVersionOf(*origin):
+		return fmt.Sprintf("%s was applied as %s; restore its version", m.Source, origin.name)
+	case origin != nil:
+	case twin >= 0:
+		return fmt.Sprintf("%s has the same version as %s; give it a version of its own", m.Source, all[twin].name)
+	case slices.Compare(m.version, last.version) <= 0 && !fillsGaps.MatchString(m.SQL):
+		return fmt.Sprintf("%s is new, but %s is already applied; give the new file a higher version", m.Source, last.name)
+	}
+	return ""
+}
+
+// squashes reports whether a new file has taken the place of an applied file and of all files
+// before it. A tool then counts the new file as applied.
+func (m migration) squashes(applied, all []migration) bool {
+	i := slices.IndexFunc(applied, m.hasVersionOf)
+	remains := func(old migration) bool {
+		return slices.ContainsFunc(all, func(now migration) bool { return now.hasNameOf(old) || now.SQL == old.SQL })
+	}
+	return i >= 0 && !slices.ContainsFunc(applied[:i+1], remains) && !slices.ContainsFunc(all, m.isTwinOf)
+}
+
+// migrationChanges says how a directory of migrations has changed since an old release.
+type migrationChanges struct {
+	// pending has the new files, even those with a conflict, so that the rest of the upgrade is tested.
+	pending   []Script
+	edited    []string // has the paths of applied files whose text has changed
+	conflicts []string
+}
+
+// migrationsBetween compares a directory of migrations with the directory of an old release.
+func migrationsBetween(oldDir, dir string) (c migrationChanges, _ error) {
+	applied, oldErr := readMigrations(oldDir)
+	all, err := readMigrations(dir)
+	if err := errors.Join(oldErr, err); err != nil {
+		return c, err
+	}
+	// If a release has shipped two files with one number, its tool goes by names.
+	goesByNames := slices.ContainsFunc(applied, func(m migration) bool { return slices.ContainsFunc(applied, m.isTwinOf) })
+	for _, m := range all {
+		switch origin, name := m.origin(applied, all), filepath.Base(m.Source); {
+		case origin != nil && origin.SQL == m.SQL:
+		case m.Source == filepath.Clean(dir), origin == nil && baseline.MatchString(name):
+			return c, fmt.Errorf("Options.Migrations: %s is a whole schema, and does not say how to upgrade the "+
+				"old one; name a directory of migrations, or migrate in a command with Job", m.Source)
+		case origin == nil && m.squashes(applied, all):
+			c.edited = append(c.edited, m.Source)
+			continue
+		case origin == nil, repeatable.MatchString(name):
+			c.pending = append(c.pending, m.Script)
+		default:
+			c.edited = append(c.edited, m.Source)
+		}
+		if conflict := m.conflict(applied, all); conflict != "" && !goesByNames {
+			c.conflicts = append(c.conflicts, conflict)
+		}
+	}
+	return c, nil
+}
