@@ -9,8 +9,10 @@ import (
 	"log"
 	"net/http"
 	"os"
+	"os/signal"
 	"strings"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -18,7 +20,10 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-const timeout = 2 * time.Second
+const (
+	timeout      = 2 * time.Second // limits each request
+	drainTimeout = 8 * time.Second // is longer than a request, and shorter than the grace period
+)
 
 // Each replica has its own statistics, and a restart resets them.
 var (
@@ -29,6 +34,7 @@ var (
 var limit rateLimit
 
 func main() {
+	stopping, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	// The pool fails its first query after a restart of the database.
 	pool, err := pgxpool.New(context.Background(), os.Getenv("DATABASE_URL"))
 	if err != nil {
@@ -47,7 +53,28 @@ func main() {
 	http.Handle("GET /domains/{number}/records", handler(reg.records))
 	http.Handle("GET /names", handler(reg.names))
 	http.Handle("GET /status", handler(status))
-	log.Fatal(http.ListenAndServe(":80", nil))
+	http.Handle("GET /events", newFeed(stopping, pool.Config().ConnConfig))
+	err = serve(stopping)
+	stop()
+	if err != nil {
+		log.Fatal(err)
+	}
+}
+
+// serve handles requests until the context ends, and then waits for those that have begun.
+// It need not wait for the jobs: each is one statement, which a later run makes up for.
+func serve(stopping context.Context) error {
+	server := &http.Server{Addr: ":80"}
+	failed := make(chan error, 1)
+	go func() { failed <- server.ListenAndServe() }()
+	select {
+	case err := <-failed:
+		return err
+	case <-stopping.Done():
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), drainTimeout)
+	defer cancel()
+	return server.Shutdown(ctx)
 }
 
 func status(context.Context, *http.Request) (any, error) {

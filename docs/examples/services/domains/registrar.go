@@ -54,7 +54,7 @@ func (reg registrar) update(ctx context.Context, r *http.Request, assignments st
 }
 
 func (reg registrar) setContact(ctx context.Context, r *http.Request) (any, error) {
-	return nil, reg.update(ctx, r, "contact = $2", r.FormValue("mail"))
+	return nil, reg.update(ctx, r, "mail = $2", r.FormValue("mail"))
 }
 
 // renew changes nothing but times.
