@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -89,9 +90,6 @@ func (in *Injector) StopCleanly(nodes []*kernel.Node, done func()) {
 
 // stopAll sends SIGTERM to nodes. It calls stopped when the process of a node has ended, and done after the last.
 func (in *Injector) stopAll(nodes []*kernel.Node, stopped func(*kernel.Node), done func()) {
-	after := func(d time.Duration, f func()) {
-		in.sys.Sim.Schedule(in.sys.Sim.Now().Add(d), nil, kernel.Device, kernel.Func(f))
-	}
 	left := len(nodes) + 1
 	back := func() {
 		if left--; left == 0 {
@@ -99,10 +97,33 @@ func (in *Injector) stopAll(nodes []*kernel.Node, stopped func(*kernel.Node), do
 		}
 	}
 	for _, n := range nodes {
-		in.stop(n, DefaultGrace, after, func() {
+		in.stop(n, DefaultGrace, in.planEvent, func() {
 			stopped(n)
 			back()
 		})
 	}
 	back()
+}
+
+// planEvent plans an event that belongs to no fault.
+func (in *Injector) planEvent(after time.Duration, f func()) {
+	in.sys.Sim.Schedule(in.sys.Sim.Now().Add(after), nil, kernel.Device, kernel.Func(f))
+}
+
+// GraceOf returns the longest grace period with which some rules send SIGTERM to a node, or 0.
+// Like [Survey], it may change in any release.
+func (in *Injector) GraceOf(rules Rules, n *kernel.Node) (grace time.Duration) {
+	for _, r := range rules.Only(Terminate) {
+		if in.reaches(r.Target, n) && !slices.Contains(in.keptUp, n) {
+			grace = max(grace, cmp.Or(r.Grace, DefaultGrace))
+		}
+	}
+	return grace
+}
+
+// ShutDown sends SIGTERM to a node that is alive, and calls stopped when its process has ended. The
+// node stays down until the caller calls start. Like [Survey], it may change in any release.
+func (in *Injector) ShutDown(n *kernel.Node, grace time.Duration, stopped func()) (start func()) {
+	in.stop(n, grace, in.planEvent, stopped)
+	return func() { in.restart(n) }
 }

@@ -71,6 +71,7 @@ func (p *Process) fire() {
 		p.fired = due
 	}
 	p.due, p.runtime.changed = 0, true
+	p.wakeUps++
 	p.noteDueTimers(due)
 	door.fireTimers(p.number, due)
 }

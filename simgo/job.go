@@ -88,3 +88,14 @@ func (g *Goroutine) waitsForPool() bool {
 	}
 	return false
 }
+
+// WakeUps returns how often timers have woken up the running programs, apart from the program of
+// one node. It serves package scenario, and may change in any release.
+func (r *Runtime) WakeUps(except string) (count int) {
+	for _, p := range r.live {
+		if p.node.Name() != except {
+			count += p.wakeUps
+		}
+	}
+	return count
+}

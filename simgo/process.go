@@ -20,6 +20,7 @@ type Process struct {
 	number   uint32 // in the runtime
 	timer    *kernel.Timer
 	due      int64 // when the first timer of the program is, by the runtime's count
+	wakeUps  int   // by its timers
 	spins    int   // very short waits in a row, see throttle
 	started  kernel.Time
 	fired    int64 // the monotonic clock shows at least this, see fire

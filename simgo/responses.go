@@ -26,7 +26,7 @@ func (p *Pools) onResponse(ctx any, status int, holdsConnection bool) (isRelease
 	request, _ := ctx.(context.Context)
 	for _, c := range p.callers {
 		if c.goroutine == runningGoroutine() || request.Value(c) != nil {
-			c.status, c.hasStatus = status, true
+			c.status, c.hasStatus, c.HasResponse = status, true, c.HasResponse || status != 0
 		}
 	}
 	if !holdsConnection {
@@ -53,6 +53,8 @@ func (p *Pools) OpenBodies(since kernel.Time, on func(*kernel.Node) bool) (lines
 // It serves package scenario, and may change in any release.
 type HTTPCaller struct {
 	Context context.Context
+	// HasResponse says that some request has got a response.
+	HasResponse bool
 
 	pools     *Pools
 	goroutine goroutineKey
@@ -83,10 +85,32 @@ func (c *HTTPCaller) Stop() {
 // waiting since a moment, or for longer. It serves package scenario, and is slow.
 func (r *Runtime) WaitingHandlers(since kernel.Time, on func(*kernel.Node) bool) (lines []kernel.Frame) {
 	for _, g := range r.Goroutines() {
-		servesGRPC := strings.HasPrefix(runtime.FuncForPC(g.info.started).Name(), "google.golang.org/grpc.(*Server).")
-		if on(g.Node) && g.Since <= since && (g.servesHTTP() || servesGRPC) {
+		if on(g.Node) && g.Since <= since && g.servesRequests() {
 			lines = append(lines, linesOf(g.info.stack[:g.info.depth()], 1, isUsersFrame)...)
 		}
+	}
+	return lines
+}
+
+// servesRequests reports whether a server has started the goroutine for a connection or a request.
+func (g *Goroutine) servesRequests() bool {
+	starter := runtime.FuncForPC(g.info.started).Name()
+	return g.servesHTTP() || strings.HasPrefix(starter, "google.golang.org/grpc.(*Server).") ||
+		strings.HasPrefix(starter, "github.com/valyala/fasthttp.(*workerPool).")
+}
+
+// WaitingLines returns the line at which each goroutine of some nodes waits. It prefers the user's
+// line, and leaves out the goroutines of the standard library. It serves package scenario, and is slow.
+func (r *Runtime) WaitingLines(on func(*kernel.Node) bool) (lines []string) {
+	for _, g := range r.Goroutines() {
+		if !on(g.Node) || g.at == "" {
+			continue
+		}
+		line := g.at
+		for _, own := range linesOf(g.info.stack[:g.info.depth()], 1, isUsersFrame) {
+			line = own.String()
+		}
+		lines = append(lines, line)
 	}
 	return lines
 }

@@ -2,6 +2,7 @@ package simgo
 
 import (
 	"os"
+	"runtime"
 	"slices"
 	"syscall"
 	_ "unsafe" // for go:linkname
@@ -52,6 +53,7 @@ type signals struct {
 type listener struct {
 	channel chan<- os.Signal
 	wants   signalSet
+	stack   [16]uintptr // has called Notify
 }
 
 func currentSignals() signalHandlers {
@@ -68,6 +70,7 @@ func (s *signals) Notify(c chan<- os.Signal, list []os.Signal) {
 	if i < 0 {
 		i, s.listeners = len(s.listeners), append(s.listeners, listener{channel: c})
 	}
+	runtime.Callers(0, s.listeners[i].stack[:])
 	s.notified = s.process.runtime.sim.Now()
 	s.listeners[i].wants |= setOf(list...)
 	s.ignored &^= setOf(list...)

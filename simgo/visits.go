@@ -34,7 +34,7 @@ func (*Runtime) VisitedStacks() (hashes []uint64) {
 }
 
 // StallsAtVisits ends that list. It returns a choice for each line, with which a replay stalls the first goroutine
-// that gets there. length is at least 100 ms.
+// that gets there. length is at least 20 ms.
 func (r *Runtime) StallsAtVisits(length time.Duration) (stalls []kernel.Choice) {
 	listsVisits = false
 	visits, _ := door.alternatives()

@@ -3,6 +3,7 @@ package stream
 // mishap is what faults do to one end of a connection.
 type mishap struct {
 	holds        int    // faults that keep its bytes from being sent
+	isClogged    bool   // its send buffer counts as full
 	deaf         bool   // bytes that arrive are acknowledged and dropped
 	sendLimit    *int   // how many more bytes it writes before it breaks
 	receiveLimit *int   // how many more bytes it receives before it breaks
@@ -17,6 +18,16 @@ func (c *Conn) Hold() (release func()) {
 	return func() {
 		c.mishap.holds--
 		c.pump()
+	}
+}
+
+// Clog makes writes wait until release is called, as if the peer had stopped reading long ago and
+// all buffers were full.
+func (c *Conn) Clog() (release func()) {
+	c.mishap.isClogged = true
+	return func() {
+		c.mishap.isClogged = false
+		c.notify()
 	}
 }
 

@@ -73,6 +73,9 @@ func (l *Listener) Waiting() int { return len(l.queue) }
 // Peek copies what [Conn.Read] would return next, and leaves it to be read.
 func (c *Conn) Peek(b []byte) int { return copy(b, c.in.bytes) }
 
+// IsClosed reports whether the program has closed this end.
+func (c *Conn) IsClosed() bool { return c.closed }
+
 // Buffered returns how many bytes wait to be read, and how many wait to be acknowledged.
 func (c *Conn) Buffered() (unread, unacknowledged int) { return len(c.in.bytes), len(c.out.bytes) }
 
@@ -80,6 +83,9 @@ func (c *Conn) Buffered() (unread, unacknowledged int) { return len(c.in.bytes),
 func (h *Host) Buffer() int { return h.streams.cfg.Buffer }
 
 func (c *Conn) sendBuffer() int {
+	if c.mishap.isClogged {
+		return len(c.out.bytes)
+	}
 	if size := c.options.SendBuffer; size > 0 {
 		return size
 	}

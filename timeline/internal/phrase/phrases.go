@@ -73,6 +73,7 @@ var fixedPhrases = map[string]struct{ terse, sentence string }{
 	"node/resume":     {"RESUMED", "{@node} resumes"},
 
 	"op/attempt": {"op {op}: tries {target}", "{@node} tries {target} for operation {op}"},
+	"op/act":     {"{act}", "{@node} {act}"},
 	"op/look":    {"checks {read}", "{@node} checks the state with {read}"},
 	"op/return":  {"op {op}: {status}[, {output}]", "operation {op} of {@node} ends: {status}[, {output}]"},
 

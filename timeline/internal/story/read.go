@@ -156,6 +156,8 @@ func (rd *reader) readRecord(r *kernel.Record) {
 		rd.processes.readLostKeys(r)
 	case r.Kind == "smtp/message":
 		rd.traffic.readMail(r)
+	case r.Kind == "op/act":
+		rd.add(r, artifact.StepAction, required, predicate(r))
 	case r.Kind == "op/look":
 		rd.clients.readLook(r)
 	case module == "op":
