@@ -57,7 +57,7 @@ func (s *Survey) purposeOf(name string, v *visit, state int) (p purpose, isWante
 	case "lose-answer":
 		return p, true
 	case "cut-request": // unlike a lost answer, it keeps the change from happening
-		return p, isDurable
+		return p, isDurable || slices.Contains(s.in.groups["clients"], v.Node)
 	case "try-later", "no-answer":
 		return p, isOfHTTP(v)
 	case "hang-up":

@@ -89,7 +89,7 @@ type Options struct {
 	Timeout time.Duration
 	// ShrinkBudget limits the real time for shrinking a failure. Shrinking does simulated work worth half
 	// that time, so its result is the same on every machine. Explaining the result can take another
-	// quarter. 0 means 40 seconds; negative means no shrinking.
+	// quarter. 0 means 40 seconds; negative means no shrinking. A scenario counts only the work.
 	ShrinkBudget time.Duration
 	// Artifacts is the directory for the artifact directories of failing seeds. Empty means [artifact.DefaultRoot], which is
 	// "faultline" in the system's directory for temporary files unless that

@@ -23,5 +23,6 @@
 // the steps that no read can see.
 //
 // Steps and reads are requests of [Scenario.HTTP], or Go functions such as calls of a gRPC client.
-// Both get the same verdict. docs/scenarios.md is the guide.
+// Both get the same verdict. A [Stream] adds a subscriber, whose events count as a read.
+// docs/scenarios.md is the guide.
 package scenario

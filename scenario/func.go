@@ -18,7 +18,7 @@ func (f Func) impl() engine.Func {
 		return nil
 	}
 	return func(c *engine.Call) (any, error) {
-		return f(&Call{Context: c.Context, Replica: c.Replica, impl: c})
+		return f(callOf(c))
 	}
 }
 
@@ -33,6 +33,8 @@ type Call struct {
 
 	impl *engine.Call
 }
+
+func callOf(c *engine.Call) *Call { return &Call{Context: c.Context, Replica: c.Replica, impl: c} }
 
 // Value returns a value that an earlier step has saved. If there is none, such as after a lost response, Value ends the
 // call as [runtime.Goexit] does. So call it first, and from the function's own goroutine.

@@ -16,12 +16,13 @@ const (
 	NoFault    Trigger = iota
 	Race               // requests or jobs overlap
 	FailedCall         // a caller hangs up, or a dependency fails or is slow
+	Shutdown           // a process that handles SIGTERM gets that signal
 	Kill               // a process ends, and its disk loses nothing
 	PowerLoss          // a disk loses changes that were not synced
 )
 
 // triggerNames are stored in accepted entries.
-var triggerNames = []string{"no fault", "race", "failed or slow call", "kill", "power loss"}
+var triggerNames = []string{"no fault", "race", "failed or slow call", "shutdown", "kill", "power loss"}
 
 func (t Trigger) String() string { return triggerNames[t] }
 
@@ -125,6 +126,7 @@ func (c Cause) NeedsError() bool {
 const (
 	SurvivesRestart = "steps survive a restart"
 	GetNoError      = "get no server error"
+	Drains          = "drains its requests at a shutdown"
 	RetryHasEffect  = "is done by a retry"
 	StartTogether   = "replicas can start at the same time"
 	isIsolated      = "is isolated"

@@ -21,6 +21,7 @@ const (
 	Leaked        Damage = "leak"           // a connection or a goroutine is never released
 	Outage        Damage = "outage"         // requests keep failing after the faults
 	FailedStart   Damage = "failed start"   // a program does not become ready
+	BadShutdown   Damage = "shutdown"       // a process drops a request at SIGTERM, or does not exit
 	Panic         Damage = "panic"          // a program panics
 	RacyAccess    Damage = "data race"      // the race detector reports two accesses
 	FailedCheck   Damage = "failed check"   // a check that the user has written fails

@@ -41,6 +41,7 @@ const (
 	Begins          Role = "start of the transaction"
 	LastCall        Role = "last call"
 	FailedStatement Role = "failed statement"
+	HandlesSignal   Role = "signal handler"
 	Panics          Role = "panic"
 	Exits           Role = "exit"
 	Accesses        Role = "access"

@@ -119,7 +119,7 @@ func (f *Failed) diagnose(try triage.Try) bool {
 
 // knowsTrigger reports whether no replay could find a milder trigger.
 func (f *Failed) knowsTrigger() bool {
-	return isOfOverlap(f.Result.Failure) || f.Result.Scenario.HasHungUp ||
+	return isOfOverlap(f.Result.Failure) || f.Result.Scenario.HasHungUp || f.Result.Scenario.HasSignaled ||
 		f.needsItsFault() && f.Cause.Trigger != finding.PowerLoss
 }
 

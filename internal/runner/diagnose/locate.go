@@ -95,7 +95,12 @@ func (f *Failed) locateWait(outage string) bool {
 		return false
 	}
 	f.pointAt(place, finding.Blocks)
-	if f.Cause.Damage != finding.Leaked {
+	switch {
+	case f.Cause.Promise == finding.Drains:
+		f.Location.At.Role = finding.HandlesSignal
+	case f.Cause.Damage == finding.BadShutdown:
+		f.Location.At.Role = finding.Waits
+	case f.Cause.Damage != finding.Leaked:
 		f.Cause.Damage = finding.Hung
 	}
 	return true

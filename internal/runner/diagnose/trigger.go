@@ -32,6 +32,8 @@ func harshest(x *run.Result) finding.Trigger {
 	switch {
 	case isOfOverlap(x.Failure), x.Failure.Kind == simgo.KindRace:
 		return finding.Race
+	case x.Scenario.HasSignaled:
+		return triggerOfSignal(x.Failure)
 	case x.System == nil, x.Scenario.HasHungUp:
 		return finding.FailedCall
 	}
@@ -42,6 +44,14 @@ func harshest(x *run.Result) finding.Trigger {
 		}
 	}
 	return trigger
+}
+
+// triggerOfSignal tells a failure of the shutdown itself from a loss that any end of the process causes.
+func triggerOfSignal(f *kernel.Failure) finding.Trigger {
+	if damage := damageOf(f); damage == finding.BadShutdown || damage == finding.Panic {
+		return finding.Shutdown
+	}
+	return finding.Kill
 }
 
 // only returns a schedule with the faults that have fired and whose triggers are wanted. Lost messages and stalls count

@@ -27,6 +27,7 @@ type Explainer struct {
 
 	// These fields are those of shrinker.Config. A negative budget turns shrinking off.
 	Budget       time.Duration
+	IsPatient    bool
 	Deadline     time.Time
 	Unrestricted bool
 

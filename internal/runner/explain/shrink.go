@@ -33,6 +33,7 @@ func (ex *Explainer) shrinkFailure(c Case, x *run.Result, f *kernel.Failure, fro
 		}
 		from.Run = c.Runner.ForShrinker(c.Config)
 		from.Unrestricted, from.Budget, from.Deadline = ex.Unrestricted, ex.Budget, ex.Deadline
+		from.IsPatient = ex.IsPatient
 		from = from.For(x, f)
 		workers, stop := c.Runner.ShrinkWorkers(x, from.Schedule)
 		defer stop()

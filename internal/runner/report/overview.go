@@ -48,6 +48,8 @@ func circumstanceOf(trigger finding.Trigger, injector *fault.Injector) string {
 		return "after a crash"
 	case trigger == finding.Kill:
 		return "after a restart"
+	case trigger == finding.Shutdown:
+		return "during a shutdown"
 	case trigger == finding.FailedCall && len(faults) == 1:
 		place, _ := injector.Place(faults[0].ID)
 		return describe.FailedCall(faults[0].Kind, place)

@@ -8,19 +8,23 @@ import (
 
 // Scenario is what a scenario adds to the result of a run. Workers send it as JSON.
 type Scenario struct {
-	// SharedWork has the work of the reference runs that the run relies on, by name. Each process makes those runs
-	// when it first needs them, and the search pays for each name once.
+	// SharedWork has the work of the reference runs that the run relies on, by name. The first process that needs
+	// those runs makes them, and the search pays for each name once.
 	SharedWork map[string]time.Duration
-	// ReferenceCPU is the CPU time of the reference runs that this process has made for the run. Only the watchdog reads it.
-	ReferenceCPU time.Duration `json:",omitempty"`
+	// StartCPU is the CPU time in which this process has prepared for its first run. Only the watchdog reads it.
+	StartCPU time.Duration `json:",omitempty"`
 	// ReferenceRace is the first data race in any reference run of this process. It may be nil.
 	ReferenceRace *kernel.Failure `json:",omitempty"`
-	// Overtakings lists all runs of a pair of steps. Only the pair's first run has it.
+	// Overtakings lists some runs of a trial, beginning with this run. Only a run that opens such a list has it.
 	Overtakings []Overtaking `json:",omitempty"`
 	// Suspect is the code that the run's only fault or hold has struck, if that was in a step that the failure blames.
 	Suspect string `json:"-"`
+	// StruckLine is the innermost line of the call that the only fault of a failed run has broken. It may be empty.
+	StruckLine string `json:"-"`
 	// HasHungUp says that the customer has hung up on a request by itself, which no schedule shows.
 	HasHungUp bool `json:"-"`
+	// HasSignaled says that the run has sent SIGTERM as a side of a race, which is no fault of its schedule.
+	HasSignaled bool `json:"-"`
 	// OtherJobs has the jobs that have run during a race, apart from the job that is blamed.
 	OtherJobs []string `json:"-"`
 }
@@ -29,6 +33,8 @@ type Scenario struct {
 type Overtaking struct {
 	Leader int  // the side that is held up, 0 or 1
 	AtOnce bool // no side is held up
+	// OpensList says that the run and the runs after it have yet to be planned.
+	OpensList bool `json:",omitempty"`
 	// IsLikely says that the run belongs to the first round, such as a hold before a call that conflicts with the other side.
 	IsLikely bool
 	Rank     int `json:",omitempty"` // orders the likely runs of one side, the lowest first

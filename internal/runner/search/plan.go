@@ -16,8 +16,8 @@ type row struct {
 	percent int
 	// leaves is the percentage of that work which the row must leave to the rows below.
 	leaves int
-	// isFirstRound says that the row ends before the first run of a later round. A row below has the same strategy.
-	isFirstRound bool
+	// lastRound, unless it is 0, ends the row before the first run of a later round. A row below has the same strategy.
+	lastRound Round
 	// least is how many runs the row's strategy makes even if the budget is spent.
 	least int
 	// asked, if it is not 0, is the row's limit in place of its share. The user has asked for these runs, so the
@@ -26,6 +26,8 @@ type row struct {
 	// until, if it is not 0, is the real time since the start at which the driver ends the row.
 	until time.Duration
 }
+
+func (r *row) includes(next *Run) bool { return r.lastRound == 0 || next.Round <= r.lastRound }
 
 // Plan is a table of strategies, which run from top to bottom. Call [Plan.Next] and [Plan.Learn] in turn.
 type Plan struct {
@@ -80,7 +82,7 @@ func (p *Plan) isRequired(r *Run) bool { return r.required || p.runs[p.row().str
 func (p *Plan) Next() *Run {
 	for p.proposed == nil && p.current < len(p.rows) {
 		r := p.row().strategy.Next(p.left())
-		isInRow := r != nil && !slices.Contains(p.dropped, r.Kind) && (!r.IsLater || !p.row().isFirstRound)
+		isInRow := r != nil && !slices.Contains(p.dropped, r.Kind) && p.row().includes(r)
 		if isInRow && (p.left() > 0 || p.isRequired(r)) {
 			p.proposed = r
 		} else {

@@ -116,13 +116,15 @@ func ForSystem(s Settings, system System) *Plan {
 	return p
 }
 
-// inRounds returns rows that share the limits of the call sites with the trials of a scenario. Both complete their first
+// inRounds returns rows that share the limits of the call sites with the trials of a scenario. Both complete a
 // round before either goes on. In each round the trials begin, and then get what the call sites have not used.
 func inRounds(trials Strategy, sites row) []row {
 	rows := []row{
-		{strategy: trials, isFirstRound: true, percent: sites.percent, leaves: 33, until: sites.until - sites.until/2},
-		{strategy: sites.strategy, isFirstRound: true, least: sites.least},
-		{strategy: trials, isFirstRound: true},
+		{strategy: trials, lastRound: Opening, percent: sites.percent, leaves: 15, until: sites.until / 3},
+		{strategy: sites.strategy, lastRound: Opening},
+		{strategy: trials, lastRound: FirstRound, leaves: 33, until: sites.until - sites.until/2},
+		{strategy: sites.strategy, lastRound: FirstRound, least: sites.least},
+		{strategy: trials, lastRound: FirstRound},
 		{strategy: trials, leaves: 60, until: sites.until - sites.until/3},
 		{strategy: sites.strategy, least: sites.least},
 		{strategy: trials},

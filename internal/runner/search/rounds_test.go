@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// letters has a run for each letter. A capital letter is in the first round.
+// letters has a run for each letter. A capital letter is in the first round, and a digit in its opening.
 type letters struct {
 	left string
 	made *strings.Builder
@@ -16,7 +16,13 @@ func (l *letters) Next(time.Duration) *Run {
 	if l.left == "" {
 		return nil
 	}
-	return &Run{Kind: Race, IsLater: l.left[0] >= 'a'}
+	switch {
+	case l.left[0] >= 'a':
+		return &Run{Kind: Race, Round: LaterRound}
+	case l.left[0] >= 'A':
+		return &Run{Kind: Race, Round: FirstRound}
+	}
+	return &Run{Kind: Race, Round: Opening}
 }
 
 func (l *letters) Learn(*Outcome) {
@@ -44,6 +50,7 @@ func TestRoundsSpanAllKindsOfRuns(t *testing.T) {
 		trials, sites, want string
 		leftOfFirst         int
 	}{
+		{"11TTtt", "2SSs", "112TTSStts", 0},
 		{"TTtt", "SSss", "TTSSttss", 0},
 		{"Ttttttttt", "SSSSSSSSSs", "TSSSSSSSSS", 0},
 		{"TTTTTTTTTt", "Sssss", "TTTTTTTSTT", 0},

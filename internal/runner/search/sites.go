@@ -3,6 +3,7 @@ package search
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
@@ -44,7 +45,8 @@ type siteRun struct {
 	at    *run.AtSites // all its faults
 	known []string     // the sites that were listed when it was queued
 	entry *report.SiteRun
-	turn  int // how many runs of its queue strike its site before it
+	opens bool // see markOpening
+	turn  int  // how many runs of its queue strike its site before it
 }
 
 func newSites(s *Settings, shownBy *seeds, system System) *sites {
@@ -98,7 +100,7 @@ func (s *sites) waiting() int { return len(s.queue) }
 
 func (s *sites) ahead(n int) *Run {
 	r := s.runAt(s.queue[n].at)
-	r.KnownSites, r.IsLater = s.queue[n].known, !s.queue[n].trial.IsLikely
+	r.KnownSites, r.Round = s.queue[n].known, s.queue[n].round()
 	return r
 }
 
@@ -200,13 +202,47 @@ func prioritize(runs []siteRun, baseSeed uint64) {
 			runs[i].turn += basicFaults
 		}
 	}
+	markOpening(runs)
 	enumerate.Shuffle(runs, baseSeed)
 	slices.SortStableFunc(runs, func(a, b siteRun) int {
 		return cmp.Or(byRound(a, b), a.pass()-b.pass(), falseFirst(a.trial.Reads, b.trial.Reads))
 	})
 }
 
-func byRound(a, b siteRun) int { return falseFirst(!a.trial.IsLikely, !b.trial.IsLikely) }
+// markOpening gives each step of a scenario one run of each mild fault: a failed call, a cut request
+// and a crash. It prefers the call at which the step completes.
+func markOpening(runs []siteRun) {
+	type purpose struct {
+		route    string
+		kind     fault.Kind
+		isClient bool
+	}
+	chosen := map[purpose]*siteRun{}
+	for i, r := range runs {
+		t := r.trial
+		route, _, _ := strings.Cut(t.Step, " #") // Steps that differ only in their bodies run the same code.
+		p := purpose{route, t.Fault.Kind, t.Fault.Kind == fault.CutRequest && t.Suspect == ""}
+		isMild := slices.Contains([]fault.Kind{fault.CutRequest, fault.FileError, fault.TryLater, fault.Kill}, p.kind)
+		if other := chosen[p]; t.IsLikely && t.Step != "" && isMild && (other == nil || t.CompletesStep && !other.trial.CompletesStep) {
+			if other != nil {
+				other.opens = false
+			}
+			chosen[p], runs[i].opens = &runs[i], true
+		}
+	}
+}
+
+func (r siteRun) round() Round {
+	switch {
+	case r.opens:
+		return Opening
+	case r.trial.IsLikely:
+		return FirstRound
+	}
+	return LaterRound
+}
+
+func byRound(a, b siteRun) int { return cmp.Compare(a.round(), b.round()) }
 
 // basicFaults counts the first faults of a site: a loss, a delay and a crash.
 const basicFaults = 3

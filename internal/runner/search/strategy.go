@@ -49,6 +49,16 @@ const (
 	Race                   // two steps of a scenario at once; the executor knows the run by its name
 )
 
+// Round is a part of a scenario's search.
+type Round uint8
+
+// The rounds, in their order.
+const (
+	Opening Round = iota + 1 // Each kind of run reaches each request. This is the start of the first round.
+	FirstRound
+	LaterRound
+)
+
 // Run is a run that a strategy proposes.
 type Run struct {
 	Kind  Kind
@@ -56,7 +66,7 @@ type Run struct {
 	Name  artifact.Run // of a random run, or of a run at call sites
 	Heavy bool         // the budget does not afford to repeat this random run
 
-	IsLater bool // it comes after the first round of a scenario
+	Round Round // of a scenario
 
 	// These fields are for an enumerated run.
 	Choices      []kernel.Choice

@@ -31,9 +31,16 @@ type budget struct {
 	capped   bool          // real time has ended the search
 }
 
+// patience is how many times its budget a patient search may take in real time.
+const patience = 20
+
 // newBudget returns the budget of a search that begins now and may take that much real time.
-func newBudget(limit time.Duration, deadline time.Time) budget {
-	return budget{left: limit / workShare, end: time.Now().Add(limit), deadline: deadline}
+func (c *Config) newBudget(limit time.Duration) budget {
+	b := budget{left: limit / workShare, end: time.Now().Add(limit), deadline: c.Deadline}
+	if c.IsPatient {
+		b.end = time.Now().Add(patience * limit)
+	}
+	return b
 }
 
 // spend counts a run of a schedule.

@@ -25,7 +25,7 @@ const (
 // similar one that passes.
 func (s *Shrinker) Explain(small *Result) *artifact.Why {
 	longest := s.budget.longest
-	s.budget = newBudget(s.Budget/explainShare, s.Deadline)
+	s.budget = s.newBudget(s.Budget / explainShare)
 	s.budget.longest = longest
 	why := &artifact.Why{}
 	alike := -1

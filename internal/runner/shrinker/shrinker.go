@@ -51,6 +51,7 @@ type Config struct {
 	Rules        fault.Rules          // rules of the test, which limit the faults that may be tried
 	Unrestricted bool                 // the test has no limits for faults
 	Budget       time.Duration        // real time that the search may take, which also sets its work
+	IsPatient    bool                 // only the work of Budget counts, apart from a watchdog
 	Deadline     time.Time            // when runs must be abandoned; zero means never
 	Workers      Workers              // run candidates ahead of the search; may be nil
 	Progress     func(summary string) // is told of each smaller schedule; may be nil
@@ -90,7 +91,7 @@ type Shrinker struct {
 
 // New prepares a search.
 func New(c Config) *Shrinker {
-	return &Shrinker{Config: c, budget: newBudget(c.Budget, c.Deadline), start: time.Now(), slow: isSlow(c),
+	return &Shrinker{Config: c, budget: c.newBudget(c.Budget), start: time.Now(), slow: isSlow(c),
 		known:   map[string]shrink.Verdict{},
 		origins: map[uint64]*fault.Schedule{},
 		calm:    map[string]bool{},

@@ -60,6 +60,8 @@ type Scenario interface {
 	Strategy(baseSeed uint64) search.Races
 	// Near returns the schedules that a pin may mean after the steps have changed, and how each differs from the pin.
 	Near(pin *fault.Schedule) []pins.Nearby
+	// Share makes the scenario keep what it learns in a directory that all processes of the test use.
+	Share(dir string)
 }
 
 // recipe returns how to run a job.

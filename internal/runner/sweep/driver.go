@@ -116,7 +116,7 @@ func (d *driver) attempt(t *testing.T, r *search.Run) *attempt {
 	case a.verdict != nil && a.verdict.Failure == "":
 		a.verdict.print(t)
 		a.outcome, a.took, cpu = a.verdict.Outcome, a.verdict.Took, a.verdict.CPU
-		cpu -= a.outcome.Scenario.ReferenceCPU // every worker repeats those runs
+		cpu -= a.outcome.Scenario.StartCPU
 		d.runner.dataRaces.addReferences(a.outcome.Scenario)
 	case d.sweep.workers != nil && d.isLate(r): // workers give up before this process does
 		return nil

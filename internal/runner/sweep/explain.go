@@ -20,6 +20,7 @@ func (c *config) newExplainer() *explain.Explainer {
 		Reporter:     &c.reporter,
 		Env:          c.env,
 		Budget:       c.opt.ShrinkBudget,
+		IsPatient:    c.opt.Scenario != nil,
 		Deadline:     c.deadline,
 		Unrestricted: c.opt.Unrestricted,
 	}
@@ -71,7 +72,7 @@ func (r subtestRunner) FreshTrace(of artifact.Run) ([]kernel.Record, error) {
 
 func (r subtestRunner) ShrinkWorkers(x *run.Result, failing *fault.Schedule) (_ shrinker.Workers, stop func()) {
 	count := r.width() - 1
-	if count <= 0 || !r.mayRepeatTest(x) {
+	if count <= 0 || !r.mayRepeatTest(x) || r.opt.Scenario != nil { // A finding needs too few runs to pay for the start of a service.
 		return nil, func() {}
 	}
 	workers := &shrinkWorkers{t: r.t, count: count, failing: failing, hash: x.End.Hash, began: time.Now()}

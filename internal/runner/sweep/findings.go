@@ -57,6 +57,9 @@ func symptomsOf(a *attempt) string {
 	if !a.job.ofSites || c.Trigger == finding.PowerLoss || c.NeedsError() {
 		return ""
 	}
+	if c.Trigger == finding.FailedCall && a.run.Scenario.StruckLine != "" { // Neither the kind of fault nor the callers change the location.
+		c.Code = []string{a.run.Scenario.StruckLine}
+	}
 	return fmt.Sprint(failure.KeyOf(a.run.Failure).Identity(), c)
 }
 

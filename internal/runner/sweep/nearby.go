@@ -126,6 +126,6 @@ func (s *Sweep) searchNear(t *testing.T, n neighbors, isWanted func(*attempt) bo
 // run from its budget, so it covers the same runs with and without pins.
 func (s *Sweep) rememberPass(a *attempt) {
 	outcome := *a.outcome
-	outcome.Result, outcome.Scenario.ReferenceCPU = nil, 0
+	outcome.Result, outcome.Scenario.StartCPU = nil, 0
 	s.passedNearby[a.job.key()] = &verdict{Outcome: &outcome, Did: report.TotalsOf(a.run)}
 }

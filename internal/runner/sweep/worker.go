@@ -25,6 +25,7 @@ type request struct {
 	Processors int               `json:",omitempty"` // GOMAXPROCS for the run; 0 for the default
 	Sites      *run.AtSites      `json:",omitempty"` // the faults that the run names, in the search of call sites
 	KnownSites []string          `json:",omitempty"` // need no more trials
+	SharedDir  string            `json:",omitempty"` // see Scenario.Share
 	Candidate  *candidateRequest `json:",omitempty"` // the reply is a candidateReply
 }
 
@@ -86,6 +87,9 @@ func (w *worker) serve() {
 func (w *worker) answer(r request) any {
 	if r.Candidate != nil {
 		return w.tryCandidate(r.Candidate)
+	}
+	if r.SharedDir != "" {
+		w.opt.Scenario.Share(r.SharedDir)
 	}
 	var v verdict
 	of, err := artifact.ParseRun(r.Run)

@@ -40,6 +40,7 @@ type workers struct {
 	queued    int                   // how many runs each worker has
 	ahead     []callAhead           // in the order of the plan
 	displaced map[string]*pool.Call // the calls that were ahead when the plan changed its order, by their names
+	sharedDir string                // of a scenario; otherwise empty
 	passed    map[string]*verdict   // has the runs that pins have made already
 
 	// A simulation uses one processor. With more, the Go runtime wakes threads for the garbage collector and
@@ -105,6 +106,10 @@ func (d *driver) askWorkers(r *search.Run) *verdict {
 			lead:      d.sweep.lead,
 			share:     max(runtime.GOMAXPROCS(0)/width, 1),
 		}
+		if d.opt.Scenario != nil {
+			d.sweep.workers.sharedDir = d.t.TempDir()
+			d.opt.Scenario.Share(d.sweep.workers.sharedDir)
+		}
 	}
 	return d.sweep.workers.await(d.plan)
 }
@@ -141,9 +146,9 @@ func (w *workers) feed(plan *search.Plan) {
 		case p == nil:
 			return
 		case w.lead != nil && w.repeat == nil:
-			w.repeat = p.Send(request{Run: w.lead.job.run.String()}.encode())
+			w.repeat = w.send(p, request{Run: w.lead.job.run.String()})
 		case w.wantsTrial(plan.Waiting() - len(w.ahead)):
-			w.trial = p.Send(request{Run: w.lead.job.run.String(), Processors: w.share}.encode())
+			w.trial = w.send(p, request{Run: w.lead.job.run.String(), Processors: w.share})
 		case len(w.ahead) < min(plan.Waiting(), seedsAhead):
 			w.ahead = append(w.ahead, w.callFor(plan.Ahead(len(w.ahead)), p))
 		default:
@@ -163,7 +168,12 @@ func (w *workers) callFor(r *search.Run, p *pool.Worker) callAhead {
 		return callAhead{name, call}
 	}
 	next := request{Run: name, Sites: r.Sites, KnownSites: r.KnownSites, Processors: w.processors}
-	return callAhead{name, p.Send(next.encode())}
+	return callAhead{name, w.send(p, next)}
+}
+
+func (w *workers) send(p *pool.Worker, r request) *pool.Call {
+	r.SharedDir = w.sharedDir
+	return p.Send(r.encode())
 }
 
 // limitAfter is how many seeds must be left for a trial of the limit on processors to pay off.

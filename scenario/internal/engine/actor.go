@@ -31,6 +31,10 @@ func actorOf(a judge.Actor) actor {
 		return readActor(a.Index)
 	case judge.RoleJob:
 		return jobActor(a.Index)
+	case judge.RoleSignal:
+		return signalActor(a.Index)
+	case judge.RoleLeave, judge.RoleReconnect:
+		return subscriberActor(a)
 	default:
 		return stepActor(a.Index)
 	}

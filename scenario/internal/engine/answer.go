@@ -22,9 +22,14 @@ type answer struct {
 	url      *url.URL    // of the request; nil outside of HTTP
 	supplies session     // the values and the cookies that it adds
 
-	mistake    string // why the scenario cannot work with such an answer; may be empty
-	advice     string // for the case that the request fails without a fault; may be empty
-	isAsListed bool   // the step has succeeded, or was refused if it is marked so
+	// These fields are for the read of a stream.
+	events   []any
+	delivery state.Delivery
+
+	mistake            string // why the scenario cannot work with such an answer; may be empty
+	advice             string // for the case that the request fails without a fault; may be empty
+	hasSeveralRequests bool   // a Go function has had an HTTP response before it lost a connection
+	isAsListed         bool   // the step has succeeded, or was refused if it is marked so
 }
 
 const (

@@ -16,15 +16,15 @@ func (p *player) look(read func() *judge.Reading, earlier *judge.Op) *judge.Op {
 }
 
 func (p *player) explains(depth judge.Depth) judge.Verdict {
-	return p.consult(func(s *judge.Spec) judge.Verdict { return judge.Explains(s, &p.record, depth) })
+	return p.ask(func(s *judge.Spec, h *judge.History) judge.Verdict { return judge.Explains(s, h, depth) }, p.guessExplained)
 }
 
 // awaitBriefly reads until a serial run explains the state, for as long as short background work may take.
 func (p *player) awaitBriefly(read func() *judge.Reading) (state *judge.Op, v judge.Verdict) {
-	p.system.poll(p.limitOf(p.model.settle), func() bool {
+	p.system.pollState(p.limitOf(p.model.settle), func() (*judge.Reading, bool) {
 		state = p.look(read, state)
 		v = p.explains(judge.Quick)
-		return v.Holds
+		return state.Reading, v.Holds
 	})
 	if !v.Holds {
 		v = p.explains(judge.Thorough)
@@ -45,11 +45,11 @@ func (p *player) await(read func() *judge.Reading) (state *judge.Op, isRight boo
 	if patience == 0 {
 		return state, false
 	}
-	waited := p.system.poll(p.limitOf(patience), func() bool {
+	waited := p.system.pollState(p.limitOf(patience), func() (*judge.Reading, bool) {
 		state = p.look(read, state)
 		state.Reading.Overdue = overdue
 		isRight = p.explains(judge.Thorough).Holds
-		return isRight
+		return state.Reading, isRight
 	})
 	state.Waited, state.HasOutwaited = p.model.settle+waited, waited > p.model.shortJobTime()+2*p.model.cacheTime
 	return state, isRight
@@ -69,7 +69,7 @@ func (p *player) slowWork() time.Duration {
 	if len(late) == 0 {
 		return 0
 	}
-	v := p.consult(func(s *judge.Spec) judge.Verdict { return judge.DiffersOnlyIn(s, &p.record, late) })
+	v := p.ask(func(s *judge.Spec, h *judge.History) judge.Verdict { return judge.DiffersOnlyIn(s, h, late) }, noGuess)
 	if !v.Holds {
 		return 0
 	}

@@ -69,8 +69,7 @@ func (a *action) call(s session, replica int, timeout time.Duration) *answer {
 	if got == nil || !got.OK() && errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		got = failed(judge.NoAnswer, fmt.Sprint("within ", timeout)).as(timedOut)
 		if c.hasBegun.Load() {
-			got.mistake = fmt.Sprintf("is a stream: its answer begins, and has not ended after %v; a scenario cannot compare "+
-				"server-sent events or a WebSocket, so use a request whose answer ends", timeout)
+			got.mistake = fmt.Sprintf("is a stream: its response begins, and has not ended after %v; list it with API.Stream", timeout)
 		}
 	}
 	got.Request = a.name

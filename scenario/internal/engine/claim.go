@@ -73,11 +73,15 @@ func (s *strategy) leave(c *search.Claim, r queuedRun) {
 		perRun = like.laterWork / time.Duration(like.laterRuns)
 	}
 	if r.index > 0 {
-		c.Leave(r.round == firstRound, perRun)
+		c.Leave(r.round <= firstRound, perRun)
+		if r.OpensList { // The second side has about as many runs as the first side.
+			c.Leave(r.round <= firstRound, perRun*time.Duration(like.likely/like.trials+1))
+			c.Leave(false, perRun*time.Duration(like.others/like.trials))
+		}
 		return
 	}
 	trials := time.Duration(like.trials)
-	c.Leave(r.round == firstRound, max(like.firstWork/trials, r.trial.kind.mostWork))
+	c.Leave(r.round <= firstRound, max(like.firstWork/trials, r.trial.kind.mostWork))
 	c.Leave(!r.trial.isUnlikely, perRun*time.Duration(like.likely)/trials)
 	c.Leave(false, perRun*time.Duration(like.others)/trials)
 }
@@ -87,7 +91,7 @@ func (s *strategy) sampleFor(k *kind) *tally {
 	if count := s.tallies[k]; count.trials > 0 {
 		return count
 	}
-	const firstRuns = 5 // two references, two surveys and the run itself
+	const firstRuns = 3 // a reference, a survey and the run itself
 	return &tally{trials: 1, likely: 5, others: 30, firstWork: firstRuns * s.model.workOfRun}
 }
 
@@ -107,7 +111,9 @@ func (m *model) limits(impossible []string) []string {
 		listOf("compared as times, to within a few minutes", namesOf(times)),
 		listOf("no step changes these reads", constant),
 		listOf("Allow names fields that no run without faults has", m.unknownFields),
+		listOf("SIGTERM counts as a kill for these programs, because they do not handle it", m.serversWithoutHandler()),
 	)
+	lines = append(lines, m.limitsOfStreams()...)
 	if len(m.rules) > 0 {
 		lines = append(lines, "not tried: a race during a fault, and a step while the service reconnects after a failed call")
 	}
@@ -133,8 +139,10 @@ func (m *model) warnings() []string {
 	blind, _ := m.idleReads()
 	return nonEmpty(
 		m.pollingWarning(),
+		m.shutdownWarning(),
 		listOf("a step changes these fields on only one replica; if they are no statistics, the other replica is stale",
 			slices.Compact(slices.Sorted(slices.Values(namesOf(m.spec.Local))))),
+		listOf("the service ends these streams by itself, so their events are not compared; list them with Read", m.endingStreams()),
 		listOf("no read can see these steps, so add a Read that shows them", m.unseenSteps()),
 		listOf("these reads show nothing that can be compared, so let them return plain data that a step changes", blind),
 		listOf("steps change these numbers and a clean restart resets them, so store them if they must be durable; "+
@@ -163,7 +171,7 @@ func (m *model) pollingWarning() string {
 // unseenSteps returns the names of the steps that change nothing that is compared.
 func (m *model) unseenSteps() (names []string) {
 	for i, step := range m.scenario.steps {
-		if !step.prepares && !step.isRefused && len(m.spec.Steps[i].Effects) == 0 {
+		if !step.prepares && !step.isRefused && step.stream == nil && len(m.spec.Steps[i].Effects) == 0 {
 			names = append(names, step.name+redirectOf(m.steps[i].answer))
 		}
 	}

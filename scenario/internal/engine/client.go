@@ -26,6 +26,9 @@ type client struct {
 	preparations []preparation
 	onRenewal    func(step int, got *answer) // is told when the client has signed in again; may be nil
 	firing       *firing                     // nil unless a job is nearly due
+	stopped      *stoppedServer              // nil until a signal has raced
+	pending      int                         // how many steps wait for their responses
+	lastSent     int                         // the index of a step
 	hasRead      bool
 	hasGivenUp   bool          // some request has got no response, or a server failure
 	timeout      time.Duration // for an answer; 0 for the usual timeout
@@ -47,7 +50,11 @@ func (c *client) send(step int) *answer {
 // sendFrom sends a step with the values of a session, and records it in the history.
 func (c *client) sendFrom(s session, step, replica int) *answer {
 	op := c.history.Invoke(c.steps[step].name, nil)
+	c.pending, c.lastSent = c.pending+1, step
 	got := c.call(&c.steps[step].action, s, replica)
+	if c.pending--; len(c.streams) > 0 && !got.IsServed() && c.system.hasFault() {
+		c.interruptStreams()
+	}
 	usual := c.model.steps[step].answer
 	if got.OK() && usual != nil && usual.OK() && got.status/100 != usual.status/100 {
 		got.Outcome, got.Problem = judge.Unknown, statusText(got.status) // such as a form that is shown again, in place of a redirect
@@ -81,6 +88,7 @@ func (c *client) pauseAfter(step int) { time.Sleep(c.model.steps[step].pause) }
 
 // call sends a request. If no answer comes in time, it finds out where the request waits.
 func (c *client) call(a *action, s session, replica int) *answer {
+	c.passOnSession(s)
 	sent := c.system.now()
 	got := a.call(s, max(replica, a.replica), max(c.timeout, c.model.timeout()))
 	c.hasGivenUp = c.hasGivenUp || !got.IsServed()
@@ -157,6 +165,7 @@ func (c *client) readingOf(answers []*answer) *judge.Reading {
 			r.Answers = append(r.Answers, &got.Answer)
 			r.State.Answers = append(r.State.Answers, c.stateOf(c.reads[i], got))
 		}
+		c.system.readSize += r.State.Size()
 	})
 	return r
 }
@@ -168,6 +177,9 @@ func (c *client) stateOf(read *action, got *answer) state.Answer {
 	switch {
 	case !got.OK():
 		s.IsOutage = !got.IsDeclined()
+	case read.stream != nil:
+		s = state.Events(got.Request, got.events, got.delivery)
+		s.Skipped = s.Skipped || got.delivery == 0
 	case read.fake != nil:
 		s.Value = read.fake.byRoute(got.Body, c.model.routes, c.model.spec.AtLeastOnce)
 	case got.rows != nil:

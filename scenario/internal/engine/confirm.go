@@ -97,27 +97,29 @@ func (r *runner) brokenPromise() string {
 		return ""
 	}
 	f := r.player.failure
+	if line := r.player.system.struckLine(); line != "" && f.IsLost && !slices.ContainsFunc(f.Fields, r.model.changesLate) {
+		return fmt.Sprint("a loss at ", line, f.Outage) // No wait brings back what that line has dropped, whoever has called it.
+	}
 	return fmt.Sprint(f.Check(), f.Fields, f.IsLost, f.Outage)
 }
 
-// checkOnce makes one run that has a verdict. If a judge lacks a reference, checkOnce makes that reference and repeats the
-// run. So it does not matter which references a process has made before.
+// checkOnce makes one run that has a verdict. If a judge lacks a reference, checkOnce makes that reference, and may
+// repeat the run. So it does not matter which references a process has made before.
 func (r *runner) checkOnce(c run.Config, isPatient bool) *run.Result {
 	r.isPatient = isPatient
 	for r.broken == nil {
 		x := r.run(c)
-		switch {
-		case x.System == nil || r.player == nil:
+		switch p := r.player; {
+		case x.System == nil || p == nil:
 			return x
-		case r.player.missing == nil:
-			x.Scenario = r.player.result(c.Sites)
-			return x
-		case r.player.start.wanted != nil:
+		case p.missing != nil && p.start.wanted != nil:
 			r.makeControl(c)
-		case r.player.upgrade != nil:
-			r.addReferencesOf(r.player.upgrade)
-		default:
-			r.referenceOf(*r.player.missing)
+		case p.missing != nil && p.upgrade != nil:
+			r.addReferencesOf(p.upgrade)
+		case r.confirmGuesses(p):
+			x.Scenario = p.result(c.Sites)
+			p.addLastRemarks(&x.System.Tally)
+			return x
 		}
 	}
 	return new(*r.broken)

@@ -13,6 +13,9 @@ import (
 var certainDamage = map[judge.Promise]finding.Damage{
 	judge.Answers:            finding.Hung,
 	judge.EveryJobEnds:       finding.Hung,
+	judge.BlocksNobody:       finding.Hung,
+	judge.Drains:             finding.BadShutdown,
+	judge.Exits:              finding.BadShutdown,
 	judge.GivesBack:          finding.Leaked,
 	judge.GetNoError:         finding.ServerError,
 	judge.UpgradeStarts:      finding.FailedStart,

@@ -2,9 +2,11 @@ package engine
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
+	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
 	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/runner/run"
@@ -84,12 +86,12 @@ func (s *Scenario) reworded(f *judge.Failure, nameOf func(*Step) string) *kernel
 
 // result returns what the search needs to know of a run. at may be nil.
 func (p *player) result(at *run.AtSites) run.Scenario {
-	result := run.Scenario{SharedWork: sharedWork{}, HasHungUp: p.system.hasHungUp}
+	result := run.Scenario{SharedWork: sharedWork{}, HasHungUp: p.system.hasHungUp, HasSignaled: p.system.hasSignaled}
 	if p.failure != nil {
-		result.OtherJobs = p.failure.OtherJobs
+		result.OtherJobs, result.StruckLine = p.failure.OtherJobs, p.system.struckLine()
 	}
 	for _, key := range append(p.used, modelWork) {
-		result.SharedWork[key] = p.model.referenceWork[key]
+		maps.Copy(result.SharedWork, p.model.referenceWork[key])
 	}
 	// The loss of an earlier step says nothing of the code that was struck.
 	if p.failure != nil && at != nil && (at.Step == p.failure.Subject || p.failure.IsRace) {
@@ -99,4 +101,17 @@ func (p *player) result(at *run.AtSites) run.Scenario {
 		}
 	}
 	return result
+}
+
+// struckLine returns [run.Scenario.StruckLine], after the run.
+func (s *system) struckLine() string {
+	faults := s.Machines.Injector.Faults()
+	if len(faults) != 1 || faults[0].Kind == fault.HoldCall {
+		return ""
+	}
+	place, _ := s.Machines.Injector.Place(faults[0].ID)
+	if info, _ := faults[0].Kind.Info(); info.Area != fault.AreaCall || place.Node == customerNode {
+		return ""
+	}
+	return cmp.Or(place.Lines...)
 }

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -37,17 +38,21 @@ func placeFiring(r *runner, t *trial) {
 		return
 	}
 	t.isPlaced = true
-	x := r.observe(variation{}, func(c *client) {
-		c.sendAll(t.before)
-		began := c.system.now()
-		if t.wait.After > 0 {
-			t.wait.After = findChangingRun(c, t.wait)
-		} else {
-			c.approach(t.wait)
-		}
-		t.extraTime = c.system.now() - began + c.model.jobTime(t.wait.Index)
+	type timing struct{ after, takes time.Duration }
+	found := observeOnce(r, fmt.Sprint("firing ", t.before, t.wait), t.work, func() (found timing) {
+		r.observe(variation{}, func(c *client) {
+			c.sendAll(t.before)
+			began := c.system.now()
+			if t.wait.After > 0 {
+				found.after = findChangingRun(c, t.wait)
+			} else {
+				c.approach(t.wait)
+			}
+			found.takes = c.system.now() - began
+		})
+		return found
 	})
-	t.work[t.id()] += x.Work()
+	t.wait.After, t.extraTime = found.after, found.takes+r.model.jobTime(t.wait.Index)
 }
 
 // findChangingRun reads after each run of a job, until time has changed the state. It returns the wait before that run.

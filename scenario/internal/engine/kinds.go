@@ -14,6 +14,9 @@ type kind struct {
 	trials func(*model) []*trial
 	// runs returns the runs of a trial, the most promising first. It may make reference runs to find them.
 	runs func(*runner, *trial) []plannedRun
+	// moreRuns returns at least one further run, unless a side races with itself. It may be nil. Planning
+	// those runs takes a survey of its own, which waits until the search gets to them.
+	moreRuns func(*runner, *trial) []plannedRun
 	// disturb is the stage of [player.play] that tells the kinds apart.
 	disturb func(*player, attempt)
 
@@ -22,7 +25,9 @@ type kind struct {
 	// place finds out in which state a trial begins, also for a pin. It may be nil.
 	place func(*runner, *trial)
 
-	// mostWork is set if one run can take far more work than usual. Such a run comes last in its round.
+	// firstTurn is the turn of the search at which its first trials begin.
+	firstTurn int
+	// mostWork is set if one run can take far more work than usual.
 	mostWork time.Duration
 	// overlaps says that two or more things run at once.
 	overlaps bool
@@ -48,16 +53,41 @@ var kinds = []*kind{
 	{noun: noun{"rolling upgrade", "rolling upgrades"}, trials: rollingUpgrades, runs: rollouts, check: checkUpgrade},
 	{
 		noun:   noun{"pair of steps", "pairs of steps"},
-		trials: pairsOfSteps, runs: runsOfPair, disturb: race,
+		trials: pairsOfSteps, runs: firstSideHeld, moreRuns: secondSideHeld, disturb: race,
 		place: (*runner).place, overlaps: true, isPair: true,
 	},
 	{
+		noun:   noun{"shutdown beside a step", "shutdowns beside steps"},
+		trials: shutdownsBesideSteps, runs: unheldShutdowns, moreRuns: heldShutdowns, disturb: shutDown,
+	},
+	{
+		noun:   noun{"shutdown beside a job", "shutdowns beside jobs"},
+		trials: shutdownsBesideJobs, runs: unheldShutdowns, moreRuns: heldShutdowns, disturb: shutDown,
+		place: placeFiring, endsInAnyState: true,
+	},
+	{
+		noun:   noun{"subscriber beside a step", "subscribers beside steps"},
+		trials: subscribersBesideSteps, runs: firstSideHeld, moreRuns: secondSideHeld, disturb: race, overlaps: true,
+	},
+	{
+		noun:   noun{"early reconnect", "early reconnects"},
+		trials: reconnects, runs: runsOfReconnect, disturb: reconnectEarly, overlaps: true,
+	},
+	{
+		noun:   noun{"stalled subscriber", "stalled subscribers"},
+		trials: stalledSubscribers, runs: runsOfStall, disturb: stallSubscriber, endsInAnyState: true,
+	},
+	{
+		noun:   noun{"series of subscribers", "series of subscribers"},
+		trials: departures, runs: smallAndLarge, disturb: comeAndGo, endsInAnyState: true, watchesCalls: true,
+	},
+	{
 		noun:   noun{"read beside a step", "reads beside steps"},
-		trials: readsBesideSteps, runs: overtakings, disturb: race, overlaps: true,
+		trials: readsBesideSteps, runs: firstSideHeld, moreRuns: secondSideHeld, disturb: race, overlaps: true,
 	},
 	{
 		noun:   noun{"pair of reads", "pairs of reads"},
-		trials: pairsOfReads, runs: overtakings, disturb: race,
+		trials: pairsOfReads, runs: firstSideHeld, moreRuns: secondSideHeld, disturb: race,
 		overlaps: true,
 	},
 	{
@@ -78,8 +108,8 @@ var kinds = []*kind{
 	},
 	{
 		noun:   noun{"job beside a step", "jobs beside steps"},
-		trials: jobsBesideSteps, runs: overtakings, disturb: race,
-		place: placeFiring, overlaps: true,
+		trials: jobsBesideSteps, runs: firstSideHeld, moreRuns: secondSideHeld, disturb: race,
+		place: placeFiring, overlaps: true, firstTurn: turnOfPairs,
 	},
 	{
 		noun:   noun{"job with faults", "jobs with faults"},
@@ -87,7 +117,7 @@ var kinds = []*kind{
 	},
 	{
 		noun:   noun{"long run of the jobs", "long runs of the jobs"},
-		trials: idleService, runs: oneRun, disturb: idle, endsInAnyState: true, mostWork: workForIdling,
+		trials: idleService, runs: oneRun, disturb: idle, endsInAnyState: true, mostWork: workForIdling, firstTurn: turnOfPairs,
 	},
 	{
 		noun:   noun{"race of starting replicas", "races of starting replicas"},
@@ -103,7 +133,7 @@ var kinds = []*kind{
 	},
 	{
 		noun:   noun{"race in the first process", "races in the first process"},
-		trials: racesInFirstProcess, runs: runsOfPair, disturb: race, overlaps: true,
+		trials: racesInFirstProcess, runs: firstSideHeld, disturb: race, overlaps: true, firstTurn: turnOfPairs,
 	},
 	{trials: crashesAtRest, runs: crashAtRest, disturb: sendInOrder},
 }

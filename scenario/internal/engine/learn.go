@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -30,14 +31,13 @@ type learner struct {
 func (r *runner) learn() error {
 	l := &learner{runner: r, model: r.model, shifted: stepwiseRun{readsEarly: true, lingers: true}}
 	for _, stage := range []func() error{
-		l.learnReads, l.tryRequests, l.learnPace, l.learnStates, l.checkReads, l.checkVisible, l.checkSecondReplica,
-		l.learnTraffic, l.learnJobs, l.learnOldRelease,
+		l.learnReads, l.learnStreams, l.tryRequests, l.learnPace, l.learnStates, l.checkReads, l.checkVisible,
+		l.learnTraffic, l.checkSecondReplica, l.learnJobs, l.learnOldRelease,
 	} {
 		if err := stage(); err != nil || l.failure != nil {
 			return err
 		}
 	}
-	l.trials = listTrials(l.model)
 	return nil
 }
 
@@ -229,7 +229,7 @@ func (l *learner) learnMask() (dependsOnReads bool) {
 	l.mask = ofRereads.Clone()
 	for n, w := range l.watches {
 		v := variation{number: modelRuns + 1, isShifted: true}
-		other, _ := l.sample(judge.FirstSteps(n), v, judge.Usual, w.lengthWithSpare())
+		other := l.sample(judge.FirstSteps(n), v, judge.Usual, w.lengthWithSpare())
 		if l.failure = other.Check(&l.spec, judge.FirstSteps(n)); l.failure != nil {
 			return false
 		}
@@ -268,13 +268,25 @@ func (l *learner) addReferences() {
 }
 
 // checkSecondReplica sends the first step to the second replica. If that replica refused everything, no race would fail.
+// It also finds out which Go functions reach another server there.
 func (l *learner) checkSecondReplica() error {
+	if !slices.ContainsFunc(l.spec.Steps, func(step judge.Step) bool { return step.HasReplicas }) {
+		return nil
+	}
 	steps := l.scenario.steps
 	first := slices.IndexFunc(steps, func(step *Step) bool { return !step.prepares })
 	var got *answer
-	x, ok := l.mustPass(variation{isRecorded: true}, func(c *client) {
+	x, ok := l.mustPass(variation{isRecorded: true, surveys: true}, func(c *client) {
 		c.sendAll(judge.FirstSteps(first).Steps())
-		got = c.sendFrom(c.session, first, 1)
+		for i := first; i < len(steps); i++ {
+			var last *answer
+			used := usageOf(c.system, func() { last = c.sendFrom(c.session, i, 1) })
+			if got = cmp.Or(got, last); steps[i].api == nil {
+				l.spec.Steps[i].HasReplicas = !used.isServed || !slices.Equal(used.servers, l.steps[i].servers)
+			}
+			c.session = c.session.with(last)
+			c.pauseAfter(i)
+		}
 	})
 	if !ok || got.isAsListed {
 		return nil

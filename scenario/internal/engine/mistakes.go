@@ -129,7 +129,7 @@ func (l *learner) checkVisible() error {
 		}
 	}
 	for i, step := range l.scenario.steps {
-		if l.hasChecks || step.isOnce || !step.prepares && len(l.spec.Steps[i].Effects) > 0 {
+		if l.hasChecks || step.isOnce || !step.prepares && step.stream == nil && len(l.spec.Steps[i].Effects) > 0 {
 			return nil
 		}
 	}

@@ -14,7 +14,7 @@ import (
 // defaultSettle is how long a step may wait for earlier background work, unless Options.QuietFor says otherwise.
 const defaultSettle = 10 * time.Second
 
-// model is what runs without faults have shown of a service. Every process of a test learns the same model.
+// model is what runs without faults have shown of a service. The processes of a test share it.
 type model struct {
 	// These fields come from the options.
 	settle      time.Duration // how long short background work may take
@@ -22,29 +22,31 @@ type model struct {
 	mostEvents  uint64        // of one wait
 
 	// These fields come from the setup.
-	scenario     *Scenario // of the first run
-	rules        fault.Rules
-	hasChecks    bool // the test has written checks too
-	hasSequences bool // a service generates IDs, and can start them elsewhere
+	scenario     *Scenario   `shared:"-"` // of the first run
+	rules        fault.Rules `shared:"-"`
+	hasChecks    bool        // the test has written checks too
+	hasSequences bool        // a service generates IDs, and can start them elsewhere
 
 	failure       *judge.Failure // of a run without faults; then little else is known
 	spec          judge.Spec
-	referenceWork sharedWork
+	referenceWork map[string]sharedWork // by the key of a reference
 	weight        int                   // see system.weight
 	workOfRun     time.Duration         // of a run with all steps
 	keyWorkOfRun  time.Duration         // of the keys and password hashes in that run, which later runs reuse
-	samples       map[string]madeSample // see runner.sampleOnce
 	steps         []stepModel
 	reads         []readModel
-	trials        []*trial
+	trials        []*trial    `shared:"-"`
 	old           *oldRelease // nil without Scenario.UpgradeFrom
 
 	secondReplicas []string // for each read that is a Go function, the other node that it can reach
 	routes         []string // the routes of fakes that have a list of their own, such as "pay.example.com/charges"
 	starts         startModel
-	heldAtRest     judge.Held // what the servers keep without any fault
-	reusesStart    bool       // most runs begin from the disks of a first start
-	mayRestart     bool       // the faults allow the restart of some server
+	heldAtRest     judge.Held    // what the servers keep without any fault
+	reusesStart    bool          // most runs begin from the disks of a first start
+	servers        []server      // may get SIGTERM
+	shutdownDelay  time.Duration // see delayByStreams
+	skipsReads     bool          // the watches could skip readings, see watch.skipsReads
+	mayRestart     bool          // the faults allow the restart of some server
 
 	afterRestart *restartModel // nil without restarts
 	jobs         []job
@@ -64,6 +66,7 @@ type model struct {
 
 	ready       time.Duration // when the system is ready
 	busyTime    time.Duration // how long it changes data after the pause of the last step
+	firstChange time.Duration // the shortest wait after which a watch has seen a change; 0 if none has
 	cacheTime   time.Duration // until its slowest cache expires
 	readableFor time.Duration // after which it refuses a read for good; 0 if it never does
 	watchedFor  time.Duration // the length of the shortest watch that has ended early; 0 if none has
@@ -83,6 +86,7 @@ type stepModel struct {
 
 	restsAfter  time.Duration // when the state changes for the last time; 0 unless that is later than model.settle
 	failsLate   bool          // a run fails long after it
+	stream      streamModel   // zero unless it subscribes
 	leavesStale bool          // a cache, at least for a while
 }
 
@@ -96,7 +100,6 @@ func (m *model) adopt(s *Scenario) error {
 		return nil
 	}
 	m.scenario, m.steps = s, slices.Repeat([]stepModel{{pause: 2 * moment}}, len(s.steps))
-	m.samples = map[string]madeSample{}
 	m.spec.Ignored = s.ignored
 	m.spec.References = map[string]*judge.Reference{}
 	for _, step := range s.steps {
@@ -107,6 +110,8 @@ func (m *model) adopt(s *Scenario) error {
 			IsOnce:       step.isOnce,
 			IsRefused:    step.isRefused,
 			Prepares:     step.prepares,
+			Subscribes:   step.stream != nil,
+			HasReplicas:  step.api == nil || len(step.api.replicas) > 1,
 			Saves:        step.saves,
 		})
 	}
@@ -149,7 +154,9 @@ func (m *model) shortJobTime() (longest time.Duration) {
 
 // mayOutlastPause reports whether the background work of some first steps may still go on when the next request is sent.
 func (m *model) mayOutlastPause(s judge.Sequence) bool {
-	isLong := func(i int) bool { return m.steps[i].pause == m.settle || m.steps[i].restsAfter > 0 }
+	// A pause is too short if a poller happened to fire right after its step while the model was learned.
+	hasPoller := slices.ContainsFunc(m.jobs, func(j job) bool { return j.timer.Length <= m.settle })
+	isLong := func(i int) bool { return hasPoller || m.steps[i].pause == m.settle || m.steps[i].restsAfter > 0 }
 	return slices.Equal(s, judge.InOrder(s.Steps()...)) && slices.ContainsFunc(s.Steps(), isLong)
 }
 
@@ -214,4 +221,9 @@ func (m *model) lengthOf(s judge.Sequence) (length time.Duration) {
 		}
 	}
 	return length.Round(time.Second)
+}
+
+// changesLate reports whether background work may change a field.
+func (m *model) changesLate(f state.Field) bool {
+	return m.shortJobTime() > 0 || slices.ContainsFunc(m.changeLate, f.Overlaps)
 }

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"net/http"
 	"reflect"
+	"slices"
+	"strings"
 
 	"github.com/hmdsefi/faultline/scenario/internal/judge"
 )
@@ -112,10 +114,24 @@ func (s *Scenario) callFunction(f Func, c *Call) *answer {
 	if class, ok := grpcClass(err); ok {
 		got.Class = class
 	} else if status, ok := caller.LastStatus(); ok && err != nil {
-		got.Class = classOfStatus(status)
+		got.Class, got.hasSeveralRequests = classOfStatus(status), status == 0 && caller.HasResponse
 	}
 	if got.Outcome == judge.SignedOut { // Any saved value may be its token.
 		c.needs.credentials = c.needs.used
 	}
 	return got
+}
+
+// transportErrors are the descriptions that gRPC's client gives to a connection that has ended.
+var transportErrors = []string{"error reading from server", "closing transport due to", "transport is closing"}
+
+// withCutConnection tells a cut connection from a server that asks for another try. gRPC has the
+// code Unavailable for both, so only the description of the status differs.
+func withCutConnection(got *answer) *judge.Answer {
+	exact := got.Answer
+	describes := func(text string) bool { return strings.Contains(got.Detail, "desc = "+text) }
+	if got.status == 0 && got.Class == unavailable && slices.ContainsFunc(transportErrors, describes) {
+		exact.Class = disconnected
+	}
+	return &exact
 }

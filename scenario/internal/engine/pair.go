@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/hmdsefi/faultline/kernel"
@@ -12,7 +13,7 @@ import (
 func pairsOfSteps(m *model) (pairs []*trial) {
 	for i, first := range m.scenario.steps {
 		for j, second := range m.scenario.steps {
-			if j < i || first.prepares || second.prepares || first.isRefused && i == j {
+			if j < i || first.prepares || second.prepares || i == j && (first.isRefused || first.stream != nil) {
 				continue
 			}
 			before, isPossible := m.stepsBefore(i, j)
@@ -21,7 +22,7 @@ func pairsOfSteps(m *model) (pairs []*trial) {
 				before:     before,
 				name:       first.name + " and " + second.name + " at once",
 				key:        kernel.KeyOf(first.id + "\n" + second.id),
-				isUnlikely: i != j && !second.isRefused && !m.conflict(i, j),
+				isUnlikely: i != j && !second.isRefused && second.stream == nil && !m.conflict(i, j),
 			}
 			if i == j {
 				t.name = "two " + first.name + " at once"
@@ -90,20 +91,38 @@ func (r *runner) reaches(t *trial, ref *judge.Reference) bool {
 	})
 }
 
-// runsOfPair returns the overtakings of a pair. If the steps in between only make room for the second
-// step, the pair also races without them.
-func runsOfPair(r *runner, t *trial) []plannedRun {
-	for leader := range 2 {
-		switch ref := r.referenceFor(t, t.sequence(leader, 1-leader)); {
-		case ref.Failure != nil: // The same order fails again as a run of the search, which has a story.
-			return []plannedRun{attempt{trial: t, leader: leader}.plan(true)}
-		case !r.reaches(t, ref):
-			return nil
+// isReachable reports whether the steps before a trial end as listed. They may lack an earlier step.
+func (r *runner) isReachable(t *trial) bool {
+	if t.sequence().IsListed() {
+		return true
+	}
+	ref := r.referenceFor(t, t.sequence(0, 1))
+	return ref.Failure != nil || r.reaches(t, ref)
+}
+
+// runsOfContest lets a pair race without the steps in between, if those only make room for its second step.
+func (r *runner) runsOfContest(t *trial) []plannedRun {
+	c := t.contest
+	if c == nil || slices.Equal(c.before, t.before) || !r.secondSideWorks(c, 1) {
+		return nil
+	}
+	return slices.Concat(firstSideHeld(r, c), secondSideHeld(r, c))
+}
+
+// failedOrder returns the run that sends a pair one step at a time, if the last run has failed
+// because the reference of that order fails.
+func (r *runner) failedOrder(t *trial) (_ plannedRun, ok bool) {
+	if !t.isPair() || r.player == nil || r.player.failure == nil {
+		return plannedRun{}, false
+	}
+	spec := &r.model.spec
+	for _, pair := range []*trial{t, cmp.Or(t.contest, t)} {
+		for leader := range 2 {
+			ref := spec.References[judge.Need{Sequence: spec.Simplest(pair.sequence(leader, 1-leader))}.Key()]
+			if ref != nil && ref.Failure == r.player.failure {
+				return attempt{trial: pair, leader: leader}.plan(true), true
+			}
 		}
 	}
-	runs := overtakings(r, t)
-	if c := t.contest; c != nil && !slices.Equal(c.before, t.before) && r.secondSideWorks(c, 1) {
-		runs = append(runs, runsOfPair(r, c)...)
-	}
-	return runs
+	return plannedRun{}, false
 }

@@ -29,9 +29,10 @@ type player struct {
 	isDurable  bool        // the state has had its restart
 	followUps  []mode      // further runs of the same schedule that the verdict needs
 
-	verdict  judge.Verdict // of the latest check
-	used     []string      // the keys of references
-	compared int           // see judge.Verdict.Compared
+	verdict   judge.Verdict // of the latest check
+	used      []string      // the keys of references
+	guesses   []guess       // all questions since the first that has lacked a reference
+	hasPassed bool          // the latest check was the last
 
 	// The first verdict that does not pass sets one of these fields, and ends the run.
 	failure *judge.Failure
@@ -52,12 +53,11 @@ func (p *player) play(a attempt) {
 		p.confirmLeak()
 	default:
 		p.settle(a)
+		p.proveSubscribers(a)
 		p.letRecover()
 		p.restart()
 	}
-	if p.check() {
-		p.addRemarks(p.verdict)
-	}
+	p.hasPassed = p.check()
 }
 
 // reach sends the steps before a trial, and leads up to its disturbance. Those steps have succeeded
@@ -102,7 +102,7 @@ func (p *player) compares() bool { return !p.isOver() && !p.hasStopped }
 // check has the history judged so far, and reports whether it passes.
 func (p *player) check() bool {
 	p.record.HasFileError = p.system.hasDefaultFileError()
-	p.verdict = p.consult(func(s *judge.Spec) judge.Verdict { return judge.Check(s, &p.record) })
+	p.verdict = p.ask(judge.Check, p.guessPassed)
 	p.hasStopped = p.hasStopped || p.verdict.IsEndUnknown
 	return p.verdict.Passes()
 }
@@ -114,7 +114,7 @@ func (p *player) consult(decide func(*judge.Spec) judge.Verdict) (v judge.Verdic
 	}
 	inSimulator(func() {
 		v = decide(p.spec)
-		p.used, p.compared = append(p.used, v.Used...), p.compared+v.Compared
+		p.used = append(p.used, v.Used...)
 		p.failure, p.missing = v.Failure, v.Missing
 		if v.Failure != nil {
 			p.system.Sim.Fail(p.failureOf(v.Failure))
@@ -135,6 +135,18 @@ func (p *player) report(f *judge.Failure) {
 func (p *player) addRemarks(v judge.Verdict) {
 	for _, r := range v.Remarks {
 		inSimulator(func() { p.system.Programs.AddRemark(remarkOf(r)) })
+	}
+}
+
+// addLastRemarks does that for the verdict on the whole history, which is certain only after the run.
+func (p *player) addLastRemarks(to *run.Tally) {
+	if !p.hasPassed {
+		return
+	}
+	for _, r := range p.verdict.Remarks {
+		remark := remarkOf(r)
+		remark.Runs = 1
+		to.Remarks = run.AddRemark(to.Remarks, remark)
 	}
 }
 

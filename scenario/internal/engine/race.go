@@ -42,7 +42,7 @@ func (c *client) overlap(a attempt, between func()) []racer {
 	}()
 	act(a.leader)
 	pause := actorOf(a.sides[a.leader]).profile(c.model).pause
-	if a.sides[1-a.leader].Role == judge.RoleJob { // A timer does not wait.
+	if a.sides[1-a.leader].Role == judge.RoleJob || a.isPrompt { // A timer does not wait.
 		pause = 0
 	}
 	defer time.AfterFunc(pause, func() { isOver = true }).Stop()
@@ -55,6 +55,9 @@ func race(p *player, a attempt) {
 	p.racers = p.overlap(a, func() {})
 	for _, r := range p.racers {
 		p.describeOverlap(a, r)
+		if s := p.streamOf(r.Actor); s != nil && r.Role == judge.RoleStep {
+			s.hasRaced = true
+		}
 	}
 	p.keepValuesOf(p.racers)
 	for _, r := range p.racers {

@@ -64,6 +64,19 @@ func (r *runner) preferFirstUse(a attempt, runs []plannedRun) {
 	if !slices.ContainsFunc(runs, func(p plannedRun) bool { return p.stack != 0 }) {
 		return
 	}
+	secondTime := observeOnce(r, "second use of "+r.model.leadKey(a), a.work, func() []uint64 { return r.surveySecondUse(a) })
+	if secondTime == nil {
+		return
+	}
+	for i := range runs {
+		if p := &runs[i]; p.stack != 0 && !slices.Contains(secondTime, p.stack) {
+			p.Rank, p.IsLikely = rankOfFirstUse, true
+		}
+	}
+}
+
+// surveySecondUse returns the lines that a read passes when it is repeated, or nil if that run fails.
+func (r *runner) surveySecondUse(a attempt) []uint64 {
 	var secondTime []uint64
 	x := r.observe(variation{surveys: true}, func(c *client) {
 		read := func() {
@@ -77,22 +90,17 @@ func (r *runner) preferFirstUse(a attempt, runs []plannedRun) {
 		read()
 		inSimulator(func() { secondTime = c.system.Programs.Runtime.VisitedStacks() })
 	})
-	a.work[a.id()] += x.Work()
 	if describeFailure(x) != "" {
-		return
+		return nil
 	}
-	for i := range runs {
-		if p := &runs[i]; p.stack != 0 && !slices.Contains(secondTime, p.stack) {
-			p.Rank, p.IsLikely = rankOfFirstUse, true
-		}
-	}
+	return append([]uint64{}, secondTime...)
 }
 
 // readsBesideSteps returns a trial for each step and each read that can be sent before it.
 func readsBesideSteps(m *model) (trials []*trial) {
 	for i, step := range m.scenario.steps {
 		for n, read := range m.scenario.reads {
-			if step.prepares || !m.reads[n].isServed && read.replica == 0 || m.states[i].Answers[n].Skipped {
+			if step.prepares || step.stream != nil || !m.reads[n].isServed && read.replica == 0 || m.states[i].Answers[n].Skipped {
 				continue
 			}
 			t := trialOfStep(m, i, "beside "+read.nameWithReplica())

@@ -66,6 +66,7 @@ func (p *player) letRecover() {
 		if !hasFault || p.restartsFirst {
 			p.restart()
 		}
+		p.resumeAfterFault()
 		p.sendRemainingSteps()
 		if hasFault && !p.restartsFirst {
 			p.repeatLastStep()
@@ -106,7 +107,7 @@ func (p *player) isOnList() bool { return p.compares() && p.verdict.CanContinue 
 func (p *player) sendRemainingSteps() {
 	for step := p.next; step < len(p.steps) && p.isOnList(); step++ {
 		op, got := p.sendStep(step)
-		if p.hasServed = got.isAsListed; !got.isAsListed {
+		if p.hasServed = got.isAsListed && (p.hasServed || p.steps[step].stream == nil); !got.isAsListed {
 			op.IsStruck = true // It may have met a connection that the fault has broken.
 			p.resolve(op)
 		}
@@ -118,7 +119,7 @@ func (p *player) sendRemainingSteps() {
 // vouch for that repeat only if no deadline has passed, and if no process has lost its memory.
 func (p *player) repeatLastStep() {
 	isComparable := p.verdict.RestsAfter == 0 && !p.system.hasGoneDown() && p.system.age() < p.model.lateness()
-	if last := len(p.steps) - 1; p.isOnList() && !p.hasServed && isComparable && !p.steps[last].prepares {
+	if last := p.lastRequest(); p.isOnList() && !p.hasServed && isComparable && !p.steps[last].prepares {
 		p.insist(last, nil, nil)
 		p.check()
 	}
@@ -158,7 +159,7 @@ func (p *player) unprovenSteps() (steps []int) {
 	case p.next < len(all) || p.hasServed:
 		return all[p.next:]
 	}
-	return all[len(all)-1:]
+	return []int{p.lastRequest()}
 }
 
 // probe sends steps for which no reference may exist, so they only must not hang. The run still

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -28,15 +29,17 @@ func (r *runner) referenceOf(need judge.Need) *judge.Reference {
 		paces = append(paces, judge.Usual)
 	}
 	var samples []*judge.Sample
+	m.referenceWork[key] = sharedWork{}
 	for n, pace := range paces {
 		var v variation
 		if n > 0 {
 			v = variation{number: modelRuns + n, isShifted: n == 1} // every shift is the same, and repeats the first start
 		}
-		s := r.sampleOnce(need.Sequence, v, pace)
-		samples = append(samples, s.Sample)
-		// A thorough reference pays for the runs that it shares too. They stand for the run that is repeated with it.
-		m.referenceWork[key] += s.work
+		// The quick and the thorough reference of a sequence share their first runs.
+		s := observeOnce(r, fmt.Sprint("sample ", n, " of ", judge.Need{Sequence: need.Sequence}.Key()), m.referenceWork[key], func() *judge.Sample {
+			return r.sample(need.Sequence, v, pace, m.restTime(need.Sequence))
+		})
+		samples = append(samples, s)
 		if s.Failure != "" {
 			break
 		}
@@ -45,34 +48,26 @@ func (r *runner) referenceOf(need judge.Need) *judge.Reference {
 	return m.spec.References[key]
 }
 
-// madeSample is a reference run with its work.
-type madeSample struct {
-	*judge.Sample
-	work time.Duration
-}
-
-// sampleOnce lets the quick and the thorough reference of a sequence share their first runs.
-func (r *runner) sampleOnce(of judge.Sequence, v variation, pace judge.Pace) madeSample {
-	m, key := r.model, fmt.Sprint(judge.Need{Sequence: of}.Key(), " ", v.number)
-	s, isMade := m.samples[key]
-	if !isMade {
-		s.Sample, s.work = r.sample(of, v, pace, m.restTime(of))
-		m.samples[key] = s
-	}
-	return s
-}
-
 // referenceFor returns a quick reference that is needed to plan the runs of a trial.
 func (r *runner) referenceFor(t *trial, s judge.Sequence) *judge.Reference {
-	need := judge.Need{Sequence: s}
+	need := judge.Need{Sequence: r.model.spec.Simplest(s)}
 	ref := r.referenceOf(need)
-	t.work[need.Key()] = r.model.referenceWork[need.Key()]
+	maps.Copy(t.work, r.model.referenceWork[need.Key()])
 	return ref
 }
 
 // sample makes one reference run of a sequence. The run keeps reading until the state rests.
-func (r *runner) sample(of judge.Sequence, v variation, pace judge.Pace, restTime time.Duration) (*judge.Sample, time.Duration) {
-	w := &watch{Sample: judge.Sample{Pace: pace}}
+func (r *runner) sample(of judge.Sequence, v variation, pace judge.Pace, restTime time.Duration) *judge.Sample {
+	w := &watch{Sample: judge.Sample{Pace: pace}, skipsReads: r.model.skipsReads}
+	if r.fillSample(w, of, v, restTime); w.hasMissedChange {
+		w = &watch{Sample: judge.Sample{Pace: pace}}
+		r.fillSample(w, of, v, restTime)
+	}
+	return &w.Sample
+}
+
+func (r *runner) fillSample(w *watch, of judge.Sequence, v variation, restTime time.Duration) {
+	pace := w.Pace
 	x := r.observe(v, func(c *client) {
 		sendSequence(c, &w.Sample, of)
 		if pace == judge.Unfinished {
@@ -92,7 +87,6 @@ func (r *runner) sample(of judge.Sequence, v variation, pace judge.Pace, restTim
 		}
 	})
 	w.Failure = describeFailure(x)
-	return &w.Sample, x.Work()
 }
 
 // readOften reads while short background work goes on.
@@ -107,7 +101,8 @@ func readOften(c *client) (readings []*judge.Reading) {
 // sendSequence makes the moves of a sequence at the pace of a sample, and records the responses.
 func sendSequence(c *client, s *judge.Sample, of judge.Sequence) {
 	pace := s.Pace
-	if len(of.Steps()) < len(of) { // A job or a restart sets the pace.
+	setsPace := func(m judge.Move) bool { return m.Role != judge.RoleStep && m.Role != judge.RoleResume }
+	if slices.ContainsFunc(of, setsPace) {
 		pace = judge.Usual
 	}
 	var racers []racer
@@ -147,6 +142,13 @@ func (c *client) makeMove(m judge.Move) *answer {
 	case m.Role == judge.RoleRestart:
 		time.Sleep(m.After - c.system.age())
 		c.restartWithoutRead()
+	case m.Role == judge.RoleLeave:
+		c.perform(m.Actor)
+	case m.Role == judge.RoleReconnect:
+		c.perform(leaving(m.Index))
+		c.perform(m.Actor)
+	case m.Role == judge.RoleResume:
+		c.resumeStreams()
 	case m.IsRenewal:
 		return c.renew(m.Index)
 	case m.IsRacing, m.IsLost:

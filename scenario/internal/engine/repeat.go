@@ -30,7 +30,7 @@ type loaded struct {
 // trialsOfRequests returns a trial for each step and each read that reaches the servers.
 func trialsOfRequests(m *model, what string) (trials []*trial) {
 	for i, step := range m.scenario.steps {
-		if m.steps[i].isServed && !step.prepares {
+		if m.steps[i].isServed && !step.prepares && step.stream == nil {
 			trials = append(trials, loadOfStep(m, i, what))
 		}
 	}
@@ -134,7 +134,7 @@ func repeatOften(p *player, a attempt, times int, how string, send func() *answe
 			time.Sleep(time.Second)
 		}
 		r.Samples = append(r.Samples, p.system.held())
-		if line, grows := r.Growing(); grows && line.Resource == judge.Socket { // a pool of another library may still be filling
+		if line, grows := r.Growing(); grows && line.MayBePooled() { // a pool of another library may still be filling
 			times = max(times, someRepeats)
 		}
 	}

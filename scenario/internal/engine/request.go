@@ -48,11 +48,7 @@ func (r *request) send(c *Call) *answer {
 	if err != nil {
 		return failed(judge.AnError, err.Error())
 	}
-	// A new connection for each request keeps net/http from repeating it. Nothing leaves the simulation, and its
-	// servers have certificates of their own.
-	transport := &http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}
-	c.record.send(req)
-	response, err := transport.RoundTrip(req)
+	response, err := roundTrip(c, req)
 	if err != nil {
 		return failed(judge.NoAnswer, err.Error()).as(disconnected)
 	}
@@ -75,6 +71,14 @@ func (r *request) send(c *Call) *answer {
 		got.supplies.cookies = append(got.supplies.cookies, cookieOf(r.api.number, req.URL, set))
 	}
 	return got
+}
+
+// roundTrip uses a new connection, which keeps net/http from repeating the request. Nothing leaves
+// the simulation, and its servers have certificates of their own.
+func roundTrip(c *Call, req *http.Request) (*http.Response, error) {
+	transport := &http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}
+	c.record.send(req)
+	return transport.RoundTrip(req)
 }
 
 // bodyOf reads a body. net/http leaves it compressed if the test has written its own Accept-Encoding.

@@ -35,12 +35,18 @@ func (s *system) borrowedBefore(at time.Duration) (held judge.Held) {
 }
 
 // held returns the connections that are out of their pools, and then the sockets that are open.
+// Goroutines count only for subscribers, because a request may start a goroutine that is meant to last.
 func (s *system) held() judge.Held {
 	held := s.borrowedBefore(s.now())
 	inSimulator(func() {
 		s.dials = slices.DeleteFunc(s.dials, func(d dial) bool { return d.Call.Closed || d.boot != d.Node.Boot() })
 		for _, d := range s.dials {
 			held = append(held, judge.Holding{Line: d.Call.Code.Stack[0].String()})
+		}
+		if s.countsGoroutines {
+			for _, line := range s.Programs.Runtime.WaitingLines(s.isServer) {
+				held = append(held, judge.Holding{Line: line, Resource: judge.Goroutine})
+			}
 		}
 	})
 	return held

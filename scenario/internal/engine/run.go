@@ -23,6 +23,8 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/world/draws"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/scenario/internal/judge"
+	"github.com/hmdsefi/faultline/scenario/internal/shared"
+	"github.com/hmdsefi/faultline/scenario/internal/state"
 )
 
 // Run implements scenario.Run.
@@ -36,8 +38,9 @@ func Run(t *testing.T, opt faultline.Options, setup func(w *faultline.World, s *
 	opt.ShrinkBudget = cmp.Or(opt.ShrinkBudget, shrinkBudget)
 	opt.KeepGoing = true
 	m := &model{settle: opt.QuietFor, leastFaults: opt.Duration - opt.QuietFor, mostEvents: cmp.Or(opt.MaxEvents/10, eventsToConfirm)}
-	m.referenceWork = sharedWork{}
-	bridge.Run(t, opt, &runner{opt: opt, setup: setup, model: m, confirmed: sharedWork{}})
+	m.referenceWork = map[string]sharedWork{}
+	store := shared.New(state.ValueTypes()...)
+	bridge.Run(t, opt, &runner{opt: opt, setup: setup, model: m, store: store, confirmed: sharedWork{}, progress: progressOf(t)})
 }
 
 // shrinkBudget is the default for each finding. Most findings have only one fault to begin with.
@@ -51,9 +54,11 @@ type runner struct {
 
 	execute       run.Executor
 	deadline      time.Time
-	confirmed     sharedWork      // of the full waits, by the failures that they have not ended
+	store         *shared.Store
+	confirmed     sharedWork // of the full waits, by the failures that they have not ended
+	progress      *progress
 	releases      []*oldRelease   // of the scenario and of its pins
-	referenceCPU  time.Duration   // see run.Scenario.ReferenceCPU
+	observedWork  time.Duration   // of all reference runs so far
 	referenceRace *kernel.Failure // see run.Scenario.ReferenceRace
 	hasLearned    bool
 	controls      controls
@@ -101,23 +106,31 @@ func (r *runner) Strategy(baseSeed uint64) search.Races {
 func (r *runner) Wrap(execute run.Executor) run.Executor {
 	r.execute = execute
 	return func(c run.Config, deadline time.Time) *run.Result {
-		r.deadline, r.referenceCPU = deadline, 0
+		r.deadline = deadline
+		startCPU := r.start()
 		x := r.dispatch(c)
 		r.model.nameTrial(x)
 		r.offerStalls(x)
-		x.Scenario.ReferenceCPU, x.Scenario.ReferenceRace = r.referenceCPU, r.referenceRace
+		x.Scenario.StartCPU, x.Scenario.ReferenceRace = startCPU, r.referenceRace
 		return x
 	}
 }
 
-// dispatch makes a run that the sweep asks for. The first call learns the model.
-func (r *runner) dispatch(c run.Config) *run.Result {
-	if !r.hasLearned {
-		if err := r.learn(); err != nil {
-			r.broken = &run.Result{SetupErr: err}
-		}
-		r.hasLearned = true
+// start obtains the model before the first run, and returns the CPU time that this has taken.
+func (r *runner) start() time.Duration {
+	if r.hasLearned {
+		return 0
 	}
+	used := cputime.Used()
+	if err := r.obtainModel(); err != nil {
+		r.broken = &run.Result{SetupErr: err}
+	}
+	r.hasLearned = true
+	return cputime.Used() - used
+}
+
+// dispatch makes a run that the sweep asks for.
+func (r *runner) dispatch(c run.Config) *run.Result {
 	name, isNamed := strings.CutPrefix(c.Sites.Name(), trialPhase)
 	switch {
 	case r.broken != nil || r.model.failure != nil: // the run reports that
@@ -145,8 +158,8 @@ func (r *runner) checkTrial(c run.Config, name string) *run.Result {
 		return &run.Result{SetupErr: err}
 	}
 	t := r.model.trials[i]
-	runs := r.runsOf(t)
 	n, _ := strconv.Atoi(number) // artifact.ParseRun has checked it
+	runs, listed := r.runsUpTo(t, n)
 	named := plannedRun{schedule: &fault.Schedule{Seed: variation{}.seed()}}
 	if len(runs) > 0 {
 		named = runs[min(n, len(runs)-1)] // a fix can remove places
@@ -157,11 +170,13 @@ func (r *runner) checkTrial(c run.Config, name string) *run.Result {
 		check = (*runner).check
 	}
 	x := check(r, c)
-	if n == 0 && x.Scenario.SharedWork != nil {
-		maps.Copy(x.Scenario.SharedWork, t.work)
-		for _, planned := range runs {
-			x.Scenario.Overtakings = append(x.Scenario.Overtakings, planned.Overtaking)
-		}
+	if serial, ok := r.failedOrder(t); ok { // The story of that order needs no race.
+		c.Replay, c.Sites.Suspect = serial.schedule, ""
+		x = check(r, c)
+	}
+	if listed != nil && x.Scenario.SharedWork != nil {
+		maps.Copy(x.Scenario.SharedWork, listed.work)
+		x.Scenario.Overtakings = listed.overtakings
 	}
 	return x
 }
@@ -202,12 +217,11 @@ func (r *runner) observe(v variation, play func(*client)) *run.Result {
 		c.Level, c.Contents = kernel.LevelFull, v.surveys
 	}
 	r.variation, r.play = &v, play
-	used := cputime.Used()
 	x := r.run(c)
-	r.referenceCPU += cputime.Used() - used
+	r.observedWork += x.Work()
 	r.variation, r.play = nil, nil
 	if !r.hasLearned {
-		r.model.referenceWork[modelWork] += x.Work()
+		r.progress.addRun()
 	}
 	switch {
 	case x.System == nil || x.SetupErr != nil:
@@ -275,6 +289,9 @@ func (r *runner) Setup(public any, parts *world.World) {
 		time.Sleep(moment) // a server without a probe starts meanwhile
 		c.system.begin()
 		c.pools = c.system.pools
+		for _, s := range c.streams {
+			s.begin(c.client)
+		}
 		inSimulator(func() { m.weight = cmp.Or(m.weight, c.system.weight()) })
 		play()
 		r.isDone = true

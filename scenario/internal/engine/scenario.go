@@ -21,6 +21,7 @@ type Scenario struct {
 	repeatable  []mention // the reads of AtLeastOnce
 	allowed     []allowance
 	fakes       []*fake
+	streams     []*Stream
 	upgradeFrom mention      // the revision; empty without an upgrade
 	isRolling   bool         // the upgrade also runs both releases side by side
 	keyNames    []string     // see scenario.Scenario.IdempotencyKey
@@ -48,8 +49,9 @@ type action struct {
 	place string // of the line that has added it
 	do    func(*Call) *answer
 
-	api  *API  // nil for a Go function
-	fake *fake // nil unless the action reads what a fake has received
+	api    *API    // nil for a Go function
+	fake   *fake   // nil unless the action reads what a fake has received
+	stream *Stream // nil unless the action subscribes, or reads the events
 
 	// A read has a copy for each further replica.
 	replica     int
@@ -160,7 +162,7 @@ func (s *Scenario) finish() error {
 	switch {
 	case len(s.mistakes) > 0:
 		return errors.Join(s.mistakes...)
-	case !slices.ContainsFunc(s.steps, func(step *Step) bool { return !step.prepares }):
+	case !slices.ContainsFunc(s.steps, func(step *Step) bool { return !step.prepares && step.stream == nil }):
 		return errors.New("scenario: there is no step to test; add a Step that changes something")
 	case len(s.reads) == 0:
 		return errors.New("scenario: there is no read, so nothing can be checked; add a Read that shows what the steps change")

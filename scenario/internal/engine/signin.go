@@ -126,7 +126,7 @@ func (r *runner) learnSignedOut(plain *stepwiseRun) {
 // tryWithoutSession returns how the service refuses a request whose credentials are missing, or unknown to it.
 func (c *client) tryWithoutSession(a *action, usual *answer) (refusals []reply) {
 	credentials := c.preparedCredentials(usual)
-	if len(credentials) == 0 {
+	if len(credentials) == 0 || a.stream != nil {
 		return nil
 	}
 	try := func(names []string, rewrite func(string) string) reply {

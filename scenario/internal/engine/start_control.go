@@ -98,5 +98,5 @@ func (r *runner) makeControl(of run.Config) {
 	if r.controls.exits == nil {
 		r.controls.exits = map[string][]judge.Exit{}
 	}
-	r.controls.exits[order.key], r.model.referenceWork[order.key] = exits, x.Work()
+	r.controls.exits[order.key], r.model.referenceWork[order.key] = exits, sharedWork{order.key: x.Work()}
 }

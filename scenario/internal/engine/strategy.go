@@ -3,8 +3,8 @@ package engine
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
@@ -19,7 +19,9 @@ const trialPhase = "race."
 
 // strategy proposes the runs of all trials. The first run of a trial lists its other runs.
 //
-// Within a round the trials take turns, so every trial gets a run before any trial gets many.
+// The search goes breadth first. In its opening, each kind of run reaches each request. After that
+// the trials take turns, and each turn begins one more trial of each kind for each request. So the
+// pairs, whose number is quadratic, never crowd out the runs that need only one step.
 type strategy struct {
 	model    *model
 	baseSeed uint64
@@ -34,13 +36,15 @@ type strategy struct {
 type round int
 
 const (
-	firstRound     round = iota // the likely runs of the likely trials, and one run of every pair of steps
-	unlikelyTrials              // their likely runs
+	opening        round = iota
+	selfRaces            // the likely runs of the steps that have raced with themselves in the opening
+	firstRound           // the likely runs of the likely trials
+	unlikelyTrials       // their likely runs
 	lastRound
 )
 
-// headStart is how many turns the pairs of steps get before the kinds below them begin: one for each side.
-const headStart = 2
+// turnOfPairs lets the pairs come last in the opening, with all that needs a long wait or a cold start.
+const turnOfPairs = 1
 
 // queuedRun is a run of a trial.
 type queuedRun struct {
@@ -66,7 +70,14 @@ func (s *strategy) Waiting() int { return len(s.queue) }
 
 func (s *strategy) Ahead(n int) *search.Run {
 	r := runNamed(run.Phase(fmt.Sprint(trialPhase, s.queue[n].trial.id(), ".", s.queue[n].index)))
-	r.IsLater = s.queue[n].round != firstRound
+	switch queued := s.queue[n]; {
+	case queued.round > firstRound:
+		r.Round = search.LaterRound
+	case queued.round > opening:
+		r.Round = search.FirstRound
+	default:
+		r.Round = search.Opening
+	}
 	return r
 }
 
@@ -80,39 +91,70 @@ func (s *strategy) begin() {
 		return
 	}
 	s.hasBegun, s.tallies = true, map[*kind]*tally{}
-	for _, isUnlikely := range []bool{false, true} {
-		for _, k := range kinds {
-			start := len(s.queue)
-			for _, t := range s.model.trials {
-				if t.kind == k && t.isUnlikely == isUnlikely && !t.isCovered {
-					s.queue = append(s.queue, firstRunOf(t))
-				}
-			}
-			enumerate.Shuffle(s.queue[start:], s.baseSeed)
-			s.tallies[k] = &tally{}
+	var byKind [][]queuedRun
+	for _, k := range kinds {
+		s.tallies[k] = &tally{}
+		trials := slices.DeleteFunc(slices.Clone(s.model.trials), func(t *trial) bool { return t.kind != k || t.isCovered })
+		enumerate.Shuffle(trials, s.baseSeed)
+		doubles := slices.DeleteFunc(slices.Clone(trials), func(t *trial) bool { return !t.isDouble() })
+		byKind = append(byKind, s.firstRuns(doubles), s.firstRuns(slices.DeleteFunc(trials, (*trial).isDouble)))
+	}
+	for n := 0; slices.ContainsFunc(byKind, func(runs []queuedRun) bool { return n < len(runs) }); n++ {
+		for _, runs := range byKind {
+			s.queue = append(s.queue, runs[min(n, len(runs)):min(n+1, len(runs))]...)
 		}
 	}
 	s.sortQueue()
 }
 
-func firstRunOf(t *trial) queuedRun {
-	r := queuedRun{trial: t}
-	pairs := slices.IndexFunc(kinds, func(k *kind) bool { return k.isPair })
-	switch {
-	case slices.Index(kinds, t.kind) <= pairs:
-	case t.isUnlikely:
-		r.round = unlikelyTrials
-	case t.kind.mostWork > 0:
-		r.turn = math.MaxInt / 2
-	default:
-		r.turn = headStart
+// firstRuns returns the first runs of some trials of one kind, in the order of their turns.
+func (s *strategy) firstRuns(trials []*trial) (runs []queuedRun) {
+	likely := slices.DeleteFunc(slices.Clone(trials), func(t *trial) bool { return t.isUnlikely })
+	unlikely := slices.DeleteFunc(trials, func(t *trial) bool { return !t.isUnlikely })
+	isReached, byRoute := map[judge.Actor]bool{}, map[string]int{}
+	for _, t := range slices.Concat(likely, unlikely) {
+		r, route := queuedRun{trial: t, turn: t.kind.firstTurn}, s.model.routeOf(t)
+		if t.isPair() && !t.isDouble() {
+			r.turn = turnOfPairs
+		}
+		isNew := len(t.sides) == 0 || slices.ContainsFunc(t.sides, func(a judge.Actor) bool { return !isReached[a] })
+		if isTwoOfAKind := len(t.sides) == 2 && t.sides[0].Role == t.sides[1].Role && !t.isDouble(); isTwoOfAKind {
+			isNew = !t.isUnlikely && !isReached[t.sides[0]] // Its sides have raced with themselves.
+		}
+		switch earlier := byRoute[route]; {
+		case isNew && (earlier == 0 || len(t.sides) == 0 || isReached[t.sides[0]]):
+		case isNew, !t.isUnlikely:
+			r.round, r.turn = firstRound, earlier
+		default:
+			r.round, r.turn = unlikelyTrials, earlier
+		}
+		for _, side := range t.sides {
+			isReached[side] = true
+		}
+		byRoute[route]++
+		runs = append(runs, r)
 	}
-	return r
+	slices.SortStableFunc(runs, queuedRun.compare)
+	return runs
 }
 
-func (s *strategy) sortQueue() {
-	slices.SortStableFunc(s.queue, func(a, b queuedRun) int { return cmp.Or(cmp.Compare(a.round, b.round), a.turn-b.turn) })
+// routeOf names the first side of a trial. Steps that differ only in their bodies run the same code.
+func (m *model) routeOf(t *trial) string {
+	switch {
+	case len(t.sides) == 0:
+		return t.name
+	case t.sides[0].Role != judge.RoleStep:
+		return fmt.Sprint(t.sides[0])
+	}
+	route, _, _ := strings.Cut(m.scenario.steps[t.sides[0].Index].id, "\n")
+	return route
 }
+
+func (r queuedRun) compare(other queuedRun) int {
+	return cmp.Or(cmp.Compare(r.round, other.round), r.turn-other.turn)
+}
+
+func (s *strategy) sortQueue() { slices.SortStableFunc(s.queue, queuedRun.compare) }
 
 func (s *strategy) Learn(o *search.Outcome) {
 	if !s.hasBegun {
@@ -127,6 +169,10 @@ func (s *strategy) Learn(o *search.Outcome) {
 	case done.index > 0:
 		count.laterRuns++
 		count.laterWork += o.Work
+		if len(all) > 0 {
+			done.Overtaking = all[0]
+			s.enqueue(done, all)
+		}
 	case len(all) == 0:
 		s.impossible = append(s.impossible, done.trial.name)
 	default:
@@ -154,11 +200,11 @@ func (r queuedRun) settles(other queuedRun) bool {
 	return other.trial == r.trial && r.trial.kind.overlaps && !r.AtOnce && (other.AtOnce || other.Leader == r.Leader)
 }
 
-// enqueue adds the runs of a trial that follow its first run.
+// enqueue adds the runs of a trial that follow the first run of a list.
 func (s *strategy) enqueue(first queuedRun, all []run.Overtaking) {
 	var likely, others []queuedRun
 	for i := 1; i < len(all); i++ {
-		r := queuedRun{Overtaking: all[i], trial: first.trial, index: i}
+		r := queuedRun{Overtaking: all[i], trial: first.trial, index: first.index + i}
 		switch {
 		case !r.IsLikely:
 			r.round = lastRound
@@ -166,7 +212,11 @@ func (s *strategy) enqueue(first queuedRun, all []run.Overtaking) {
 		case first.trial.isUnlikely:
 			r.round = unlikelyTrials
 			likely = append(likely, r)
+		case first.round == opening && first.trial.isPair() && first.trial.isDouble():
+			r.round = selfRaces
+			likely = append(likely, r)
 		default:
+			r.round = firstRound
 			likely = append(likely, r)
 		}
 	}

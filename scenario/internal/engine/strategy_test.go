@@ -2,6 +2,7 @@ package engine
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -12,34 +13,41 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 )
 
-func TestOrderOfTrials(t *testing.T) {
-	pair, other := kinds[slices.IndexFunc(kinds, func(k *kind) bool { return k.isPair })], kinds[len(kinds)-1]
-	s := &strategy{model: &model{scenario: new(Scenario), trials: []*trial{
-		{name: "unlikelyPair", kind: pair, isUnlikely: true},
-		{name: "pair", kind: pair},
-		{name: "unlikelyOther", kind: other, isUnlikely: true},
-		{name: "other", kind: other},
-	}}}
-	runs := map[string][]run.Overtaking{
-		"pair": {
-			{IsLikely: true}, {}, {IsLikely: true, Rank: 2}, {IsLikely: true, Rank: 1},
-			{IsLikely: true, Leader: 1}, {IsLikely: true, AtOnce: true},
-		},
-		"unlikelyPair":  {{IsLikely: true}, {IsLikely: true}},
-		"other":         {{IsLikely: true}},
-		"unlikelyOther": {{IsLikely: true}},
+func TestSearchGoesBreadthFirst(t *testing.T) {
+	pair := kinds[slices.IndexFunc(kinds, func(k *kind) bool { return k.isPair })]
+	burst := kinds[slices.IndexFunc(kinds, func(k *kind) bool { return k.noun.one == "burst" })]
+	m := &model{scenario: &Scenario{steps: []*Step{{id: "a"}, {id: "b"}, {id: "c"}}}}
+	for _, name := range strings.Fields("aa ab ac bb bc a b") {
+		next := &trial{name: name, kind: pair, isUnlikely: name == "bc" || name == "b"}
+		if len(name) == 1 {
+			next.kind = burst
+		}
+		for _, letter := range name {
+			next.sides = append(next.sides, aStep(int(letter-'a')))
+		}
+		m.trials = append(m.trials, next)
 	}
-	got := map[bool][]string{}
+	lists := map[string][]run.Overtaking{
+		"aa0": {{}, {}, {IsLikely: true, Rank: 2}, {IsLikely: true, Rank: 1}},
+		"ab0": {{}, {IsLikely: true, Leader: 1, OpensList: true}},
+		"ab1": {{Leader: 1}, {Leader: 1}},
+	}
+	s, got := &strategy{model: m}, map[search.Round]string{}
 	for r := s.Next(0); r != nil; r = s.Next(0) {
-		next := s.queue[0]
-		got[r.IsLater] = append(got[r.IsLater], fmt.Sprint(next.trial.name, next.index))
-		s.Learn(&search.Outcome{Scenario: run.Scenario{Overtakings: runs[next.trial.name]}})
+		name := fmt.Sprint(s.queue[0].trial.name, s.queue[0].index)
+		got[r.Round] += " " + name
+		if lists[name] == nil && s.queue[0].index == 0 {
+			lists[name] = []run.Overtaking{{}}
+		}
+		s.Learn(&search.Outcome{Scenario: run.Scenario{Overtakings: lists[name]}})
 	}
-	if want := strings.Fields("pair0 unlikelyPair0 pair4 other0 pair3 pair2 pair5"); !slices.Equal(got[false], want) {
-		t.Errorf("the first round is %v, want %v", got[false], want)
+	want := map[search.Round]string{
+		search.Opening:    " aa0 a0 bb0 b0 ab0",
+		search.FirstRound: " aa3 aa2 ac0 ab1",
+		search.LaterRound: " bc0 aa1 ab2",
 	}
-	if want := strings.Fields("unlikelyOther0 unlikelyPair1 pair1"); !slices.Equal(got[true], want) {
-		t.Errorf("the later rounds are %v, want %v", got[true], want)
+	if !maps.Equal(got, want) {
+		t.Errorf("the rounds are %v, want %v", got, want)
 	}
 }
 
@@ -61,7 +69,7 @@ func TestFailureSettlesOnlyItsSideOfARace(t *testing.T) {
 }
 
 func TestWatchBesideAPollerIsAWarning(t *testing.T) {
-	m := &model{scenario: new(Scenario), watchedFor: time.Minute, watchCut: neverIdle}
+	m := &model{scenario: new(Scenario), watchedFor: time.Minute, watchCut: neverIdle, hasTimers: true}
 	if got := m.warnings(); len(got) != 1 || !strings.Contains(got[0], "more than 1m0s may go unseen") {
 		t.Errorf("the warnings are %q", got)
 	}

@@ -27,8 +27,19 @@ func (r *runner) faultsOf(t *trial, fits func(fault.Trial) bool) (runs []planned
 // surveyFaults returns the faults that the test allows at the calls during send, which follows the
 // lead-in of a trial. It also returns when the system was ready.
 func (r *runner) surveyFaults(t *trial, send func(*client, *fault.Survey)) (found []fault.Trial, ready time.Duration) {
+	all := observeOnce(r, "faults of "+t.id(), t.work, func() faultPlaces { return r.findFaults(t, send) })
+	return all.trials, all.ready
+}
+
+type faultPlaces struct {
+	trials []fault.Trial
+	ready  time.Duration
+}
+
+func (r *runner) findFaults(t *trial, send func(*client, *fault.Survey)) faultPlaces {
 	var survey *fault.Survey
-	x := r.observe(variation{isRecorded: true, surveys: true, isCold: t.isCold}, func(c *client) {
+	var ready time.Duration
+	r.observe(variation{isRecorded: true, surveys: true, isCold: t.isCold}, func(c *client) {
 		if c.sendAll(t.before) != nil {
 			return
 		}
@@ -40,11 +51,10 @@ func (r *runner) surveyFaults(t *trial, send func(*client, *fault.Survey)) (foun
 		send(c, survey)
 		inSimulator(survey.End)
 	})
-	t.work[t.id()] += x.Work()
 	if survey == nil {
-		return nil, 0
+		return faultPlaces{}
 	}
-	return survey.Ranked(), ready
+	return faultPlaces{survey.Ranked(), ready}
 }
 
 // strike lets the read or the job act that a fault waits for. A job then gets its next run to make

@@ -22,11 +22,14 @@ type system struct {
 	pools *simgo.Pools
 	dials []dial // see system.watchSockets
 
+	readSize          int           // the total size of the states that the client has read
 	restsAt           time.Duration // when the work of all steps is over; 0 if that is not known
 	triesFileErrors   bool          // although the test has not asked for them
 	hasCutWait        bool          // because of its events
 	skipsRestart      bool          // see run.Config.SkipsRestart
 	hasHungUp         bool          // the customer has, without a fault of the schedule
+	hasSignaled       bool          // a server has got SIGTERM as a side of a race
+	countsGoroutines  bool          // see system.held
 	hasRestarted      bool          // cleanly
 	hasInterruptedJob bool          // by that restart
 }
@@ -128,7 +131,7 @@ func (s *system) revision() int { return s.Programs.Revision() }
 
 // hasFault reports whether a fault has had an effect, apart from the hold of a race.
 func (s *system) hasFault() bool {
-	return s.hasFired(func(f fault.Fault, _ fault.Area) bool { return !s.isOverlap(f) })
+	return s.hasSignaled || s.hasFired(func(f fault.Fault, _ fault.Area) bool { return !s.isOverlap(f) })
 }
 
 // hasDefaultFileError returns [judge.History.HasFileError].
@@ -187,7 +190,7 @@ func (s *system) circumstances() judge.Circumstances {
 	}
 	return judge.Circumstances{
 		HadFault:       s.hasInterruptedJob || s.hasFault(),
-		WasInterrupted: s.hasInterruptedJob || s.hasFired(interrupts),
+		WasInterrupted: s.hasInterruptedJob || s.hasSignaled || s.hasFired(interrupts),
 		ClocksMoved:    s.hasFired(func(_ fault.Fault, area fault.Area) bool { return area == fault.AreaClock }),
 	}
 }

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -11,10 +12,14 @@ import (
 
 // usage is what a request was seen to make the servers do.
 type usage struct {
-	isServed   bool // it reaches a server under test, unlike a query of the database or the read of a fake
-	makesCalls bool // to files or to other nodes
-	needsTwo   bool // connections of a pool at once
+	isServed   bool     // it reaches a server under test, unlike a query of the database or the read of a fake
+	servers    []string // their names
+	makesCalls bool     // to files or to other nodes
+	needsTwo   bool     // connections of a pool at once
 }
+
+// server returns the first server that the request reaches, or "".
+func (u usage) server() string { return cmp.Or(u.servers...) }
 
 // readModel is what is known of one read.
 type readModel struct {
@@ -53,10 +58,11 @@ func (l *learner) learnTraffic() error {
 		}
 		inSimulator(survey.End)
 		c.hasGivenUp = true // So the count has the handlers of lasting streams too.
-		l.heldAtRest = c.keptFor(moment)
+		l.heldAtRest, l.servers = c.keptFor(moment), c.system.stoppableServers()
 		l.afterRestart = observeRestart(c)
 		time.Sleep(time.Second)
 		l.heldAtRest = append(l.heldAtRest, c.keptFor(moment).Beyond(l.heldAtRest)...) // A start takes some connections for good.
+		l.shutdownDelay = delayByStreams(c)
 	})
 	for i := 0; survey != nil && i < len(l.reads); i++ {
 		l.reads[i].data = survey.Footprint(l.scenario.reads[i].name)
@@ -85,7 +91,7 @@ func (m *model) richestState(reads ...int) (steps int) {
 	for n, s := range m.states {
 		succeeded, values := 0, 0
 		for _, read := range reads {
-			if got := s.Answers[read]; got.Problem == "" {
+			if got := s.Answers[read]; got.Problem == "" && !got.Skipped {
 				succeeded, values = succeeded+1, values+m.mask.ComparedValues(s, got.Read)
 			}
 		}
@@ -102,7 +108,9 @@ func usageOf(s *system, send func()) (u usage) {
 	var before int
 	inSimulator(func() { before = len(s.pools.Takers(s.Sim.Now())) })
 	stop := s.watchCalls(func(site kernel.Site) {
-		u.isServed = u.isServed || site.Node.Name() == customerNode && s.isServer(site.Call.Peer)
+		if site.Node.Name() == customerNode && s.isServer(site.Call.Peer) && !slices.Contains(u.servers, site.Call.Peer.Name()) {
+			u.isServed, u.servers = true, append(u.servers, site.Call.Peer.Name())
+		}
 		u.makesCalls = u.makesCalls || u.isServed && s.isServer(site.Node) && site.Op != kernel.OpAnswer
 		u.needsTwo = u.needsTwo || len(s.pools.Takers(s.Sim.Now())) >= before+2
 	})

@@ -2,6 +2,8 @@ package engine
 
 import (
 	"fmt"
+	"maps"
+	"math"
 	"slices"
 	"time"
 
@@ -21,12 +23,14 @@ type trial struct {
 	before []int         // the steps that run first
 
 	// Each kind sets some of these fields.
-	isCold    bool // the steps meet the process of the first start
-	restarts  bool // the servers restart before the race
-	load      loaded
-	replicas  []string      // start at the same time
-	wait      judge.Move    // leads up to the job
-	extraTime time.Duration // that it needs besides its steps
+	isCold     bool // the steps meet the process of the first start
+	restarts   bool // the servers restart before the race
+	load       loaded
+	publishers []int         // the steps that make events for a subscriber
+	replica    int           // to which a subscriber comes back
+	replicas   []string      // start at the same time
+	wait       judge.Move    // leads up to the job
+	extraTime  time.Duration // that it needs besides its steps
 
 	isUnlikely bool // its sides were not seen to touch the same data
 	isCovered  bool // a reference run has covered it, or it has nothing to try, so only a pin makes its run
@@ -35,8 +39,9 @@ type trial struct {
 	contest *trial
 
 	isPlaced bool         // before is final
-	runs     []plannedRun // nil until they are needed
-	work     sharedWork   // of finding those runs
+	runs     []plannedRun // those that have been planned
+	lists    []runList    // has an element for kind.runs, and then for kind.moreRuns
+	work     sharedWork   // of planning
 }
 
 // trialOfStep returns a trial that follows the steps before a step. what tells it from the step's other trials.
@@ -115,12 +120,16 @@ type attempt struct {
 	leader int  // the side that is sent first, 0 or 1
 	atOnce bool // the other side does not wait until the leader is held up
 
-	isLarge bool // it sends many more requests
-	isLong  bool // the hold outlasts the background work of the other side
+	isLarge  bool // it sends many more requests
+	isPrompt bool // the other side follows the response, without a pause
+	isLong   bool // the hold outlasts the background work of the other side
 }
 
 func (t *trial) attempts() []attempt {
 	all := []attempt{{trial: t, atOnce: true}, {trial: t}, {trial: t, leader: 1}, {trial: t, isLarge: true}}
+	if t.has(judge.RoleSignal) {
+		all = append(all, attempt{trial: t, isPrompt: true}, attempt{trial: t, leader: 1, atOnce: true})
+	}
 	if t.contest != nil {
 		all = append(all, t.contest.attempts()...)
 	}
@@ -145,6 +154,9 @@ func (a attempt) choice() kernel.Choice {
 	}
 	if a.isLong {
 		c.Of = kernel.KeyOf(fmt.Sprint(a.key, a.leader, " long"))
+	}
+	if a.isPrompt {
+		c.Of = kernel.KeyOf(fmt.Sprint(a.key, " prompt"))
 	}
 	if a.kind.overlaps {
 		c.Point = choice.Race
@@ -194,13 +206,44 @@ func (a attempt) plan(isLikely bool, stalls ...kernel.Choice) plannedRun {
 
 func oneRun(_ *runner, t *trial) []plannedRun { return []plannedRun{attempt{trial: t}.plan(true)} }
 
-// runsOf returns the runs of a trial. There are none if the steps before it fail.
+// runList tells the search of some runs that were planned together.
+type runList struct {
+	first       int // the index of the run that opens the list
+	overtakings []run.Overtaking
+	work        sharedWork
+}
+
+// runsOf returns all runs of a trial. There are none if the steps before it fail.
 func (r *runner) runsOf(t *trial) []plannedRun {
-	if t.runs == nil {
+	runs, _ := r.runsUpTo(t, math.MaxInt)
+	return runs
+}
+
+// runsUpTo plans the runs of a trial as far as an index. opened is nil unless that run opens a list.
+func (r *runner) runsUpTo(t *trial, index int) (_ []plannedRun, opened *runList) {
+	hasMore := func() bool { return len(t.lists) == 1 && len(t.runs) > 0 && t.kind.moreRuns != nil && !t.isDouble() }
+	if t.lists == nil {
 		if t.kind.place != nil {
 			t.kind.place(r, t)
 		}
-		t.runs = append([]plannedRun{}, t.kind.runs(r, t)...)
+		if t.addList(t.kind.runs(r, t)); hasMore() {
+			next := run.Overtaking{Leader: 1, IsLikely: true, OpensList: true}
+			t.lists[0].overtakings = append(t.lists[0].overtakings, next)
+		}
 	}
-	return t.runs
+	if index >= len(t.runs) && hasMore() {
+		t.addList(t.kind.moreRuns(r, t))
+	}
+	if i := slices.IndexFunc(t.lists, func(l runList) bool { return l.first == index }); i >= 0 {
+		opened = &t.lists[i]
+	}
+	return t.runs, opened
+}
+
+func (t *trial) addList(runs []plannedRun) {
+	list := runList{first: len(t.runs), work: maps.Clone(t.work)}
+	for _, planned := range runs {
+		list.overtakings = append(list.overtakings, planned.Overtaking)
+	}
+	t.runs, t.lists = append(t.runs, runs...), append(t.lists, list)
 }

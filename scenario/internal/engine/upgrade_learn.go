@@ -16,9 +16,9 @@ import (
 
 // oldRelease is what runs without faults have shown of a release that the scenario upgrades from.
 type oldRelease struct {
-	*previous.Release
-	replaced []string // the commands that an upgrade stops
-	notes    []string
+	*previous.Release `shared:"-"`
+	replaced          []string // the commands that an upgrade stops
+	notes             []string
 
 	accepted, lacking []int // steps
 	lackingReads      []string
@@ -291,13 +291,18 @@ func (r *runner) addReferencesOf(u *upgrade) {
 
 // sampleReleases sends the requests of an upgrade to each release by itself, count times.
 func (r *runner) sampleReleases(u *upgrade, count int) *judge.Releases {
+	key, bill := fmt.Sprint(u.from.Commit, " ", u.key(), " ", count), sharedWork{}
+	r.model.referenceWork[key] = bill
+	return observeOnce(r, key, bill, func() *judge.Releases { return r.observeReleases(u, key, count) })
+}
+
+func (r *runner) observeReleases(u *upgrade, key string, count int) *judge.Releases {
 	o := u.from
 	refs := o.quick
-	refs.Key, refs.Mask = fmt.Sprint(u.key(), " ", count), refs.Mask.Clone()
+	refs.Key, refs.Mask = key, refs.Mask.Clone()
 	sample := func(from *previous.Release) (first *judge.Upgrade) {
 		for n := range count {
-			record, x := r.restartOf(u, variation{from: from, number: n * modelRuns, isShifted: n == 1})
-			r.model.referenceWork[refs.Key] += x.Work()
+			record, _ := r.restartOf(u, variation{from: from, number: n * modelRuns, isShifted: n == 1})
 			if n == 0 {
 				first = record
 			} else if first.End != nil && record.End != nil {

@@ -3,6 +3,7 @@ package engine
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -170,7 +171,7 @@ func interruptedUpgrades(m *model) (trials []*trial) {
 func interruptions(r *runner, t *trial) []plannedRun {
 	u := &upgrade{from: r.model.old, before: t.before, isRead: true}
 	runs := r.interruptionsOf(u)
-	t.work[t.id()] = r.model.referenceWork["survey of "+u.key()]
+	maps.Copy(t.work, r.model.referenceWork["survey of "+u.key()])
 	if len(runs) == 0 || r.breaksService(u) {
 		return []plannedRun{r.planUpgrade(u, true)}
 	}
@@ -209,7 +210,7 @@ func (r *runner) interruptionsOf(plan *upgrade) (runs []plannedRun) {
 		ended = s.now()
 		inSimulator(survey.End)
 	})
-	r.model.referenceWork["survey of "+plan.key()] = x.Work()
+	r.model.referenceWork["survey of "+plan.key()] = sharedWork{"survey of " + plan.key(): x.Work()}
 	if survey != nil && describeFailure(x) == "" && u.record.Outage == nil {
 		hold := (2*(ended-began-r.model.settle) + moment).Truncate(time.Millisecond)
 		trials := survey.Interruptions()

@@ -1,7 +1,9 @@
 package engine
 
 import (
+	"bytes"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/hmdsefi/faultline/kernel"
@@ -54,6 +56,42 @@ func (s *system) poll(within limit, try func() bool) time.Duration {
 		time.Sleep(min(pause, left))
 		pause = min(3*pause, max(30*time.Second, (waited+pause)/2))
 	}
+}
+
+// pollState is [system.poll] for a try that only reads. Once two readings are equal, it reads again
+// only if a timer has woken up some program, and at the end of the wait. A cache can expire without
+// a timer, so a long wait also has a few readings on the way.
+func (s *system) pollState(within limit, try func() (_ *judge.Reading, isDone bool)) time.Duration {
+	const growth = 8
+	var last *judge.Reading
+	var isSteady, hasSkipped, isDone bool
+	began, due, wakeUps := s.now(), time.Duration(0), 0
+	waited := s.poll(within, func() bool {
+		if hasSkipped = isSteady && s.wakeUps() == wakeUps && s.now() < due; hasSkipped {
+			return false
+		}
+		previous := last
+		last, isDone = try()
+		isSteady, wakeUps = previous != nil && areSteady(previous, last), s.wakeUps()
+		due = began + max(judge.Covered/3, growth*(s.now()-began))
+		return isDone
+	})
+	if hasSkipped {
+		try()
+	}
+	return waited
+}
+
+// areSteady reports whether two readings are equal, and have no failure that a further try may cure.
+func areSteady(a, b *judge.Reading) bool {
+	return slices.EqualFunc(a.Answers, b.Answers, func(x, y *judge.Answer) bool {
+		return x.IsServed() && x.EndsLike(y) && bytes.Equal(x.Body, y.Body)
+	})
+}
+
+func (s *system) wakeUps() (count int) {
+	inSimulator(func() { count = s.Programs.Runtime.WakeUps(customerNode) })
+	return count
 }
 
 // expectStartBy gives a program in a crash loop one more start before a deadline.

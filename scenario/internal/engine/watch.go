@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -21,6 +22,10 @@ type watch struct {
 	poller string           // what keeps the service busy, if it is never idle
 	// hasLostAccess says that the service has begun to refuse a read, such as when a session ends.
 	hasLostAccess bool
+
+	// skipsReads makes the watch assume that the state stays as it is, see [model.expectsNoChange]. If a later
+	// reading disproves that, hasMissedChange is set.
+	skipsReads, hasMissedChange bool
 }
 
 // neverIdle is why a watch ends at its limit on events.
@@ -31,31 +36,56 @@ func (w *watch) play(c *client, steps int, within limit) {
 	time.Sleep(c.model.settle)
 	w.Readings = append(w.Readings, c.read())
 	w.reread = c.read()
+	w.skipsReads = w.skipsReads && areSteady(w.Readings[0], w.reread)
 	w.follow(c, within)
 }
 
 // follow reads with pauses that double.
 func (w *watch) follow(c *client, within limit) {
-	firstEvent := c.system.Sim.Event()
+	events, wakeUps, hasSkipped := uint64(0), c.system.wakeUps(), false
 	for after := c.model.settle; after < within.length; {
-		if c.system.Sim.Event()-firstEvent > within.events/2 { // the next pause takes as many
+		if events > within.events/2 { // the next pause takes as many
 			w.cut, w.poller = neverIdle, c.system.describePoller(after)
+			w.hasMissedChange = w.hasMissedChange || hasSkipped && !areSteady(w.last, c.read())
 			return
 		}
 		pause := min(after, within.length-after)
+		eventBefore := c.system.Sim.Event()
 		time.Sleep(pause)
 		after += pause
-		idleUntil := c.system.Sim.Event()
+		if c.system.wakeUps() != wakeUps { // Otherwise the events are only the aftermath of our own requests.
+			events += c.system.Sim.Event() - eventBefore
+		}
+		previous := cmp.Or(w.last, w.Readings[0])
+		if w.skipsReads && after < within.length && c.model.expectsNoChange(after, c.system.wakeUps() != wakeUps) {
+			hasSkipped = true
+			w.add(previous.DelayedBy(c.system.age()-previous.Age), after)
+			continue
+		}
 		got := c.read()
-		firstEvent += c.system.Sim.Event() - idleUntil // Our own reads do not make a service busy.
+		w.hasMissedChange = w.hasMissedChange || hasSkipped && !areSteady(previous, got)
+		hasSkipped, wakeUps = false, c.system.wakeUps()
 		if refused := newRefusal(w.Readings[0], got); refused != nil {
 			w.cut = fmt.Sprintf("%s then gets %s", refused.Request, refused.Problem)
 			w.hasLostAccess = !refused.IsServerFailure()
 			return
 		}
-		w.Readings, w.waits = append(w.Readings, got), append(w.waits, after)
-		w.last = got
+		w.add(got, after)
 	}
+}
+
+// expectsNoChange reports whether a watch may skip the reading after a wait. The watches of the
+// model skip it if no program has woken up. Later watches know when the first change comes.
+func (m *model) expectsNoChange(after time.Duration, hasWokenUp bool) bool {
+	if m.firstChange == 0 {
+		return !hasWokenUp
+	}
+	const margin = 4 // The reading before the change must be made too.
+	return margin*after <= m.firstChange
+}
+
+func (w *watch) add(got *judge.Reading, after time.Duration) {
+	w.Readings, w.waits, w.last = append(w.Readings, got), append(w.waits, after), got
 }
 
 // newRefusal returns a read that has begun to fail, for another reason than that something is gone. A request without
@@ -96,10 +126,13 @@ func (m *model) watchLimit(n int) limit {
 // watchSteps returns a watch for each number of steps. A watch that fails late keeps its first reading, and leaves the
 // failure to the search.
 func (r *runner) watchSteps() (watches []*watch) {
-	m := r.model
+	m, skipsReads := r.model, true
 	for n := 0; n <= len(m.steps) && m.failure == nil; n++ {
-		w := &watch{}
-		w.Failure = describeFailure(r.observe(variation{}, func(c *client) { w.play(c, n, m.watchLimit(n)) }))
+		w := r.watchAfter(n, skipsReads)
+		if w.hasMissedChange {
+			w, skipsReads = r.watchAfter(n, false), false
+		}
+		m.skipsReads = w.skipsReads && (n == 0 || m.skipsReads)
 		works := func() *judge.Failure { return w.Check(&m.spec, judge.FirstSteps(n)) }
 		if works() != nil && n > 0 && w.reread != nil {
 			m.steps[n-1].failsLate = true
@@ -109,6 +142,12 @@ func (r *runner) watchSteps() (watches []*watch) {
 		watches = append(watches, w)
 	}
 	return watches
+}
+
+func (r *runner) watchAfter(steps int, skipsReads bool) *watch {
+	w := &watch{skipsReads: skipsReads}
+	w.Failure = describeFailure(r.observe(variation{}, func(c *client) { w.play(c, steps, r.model.watchLimit(steps)) }))
+	return w
 }
 
 // learnLateChanges finds out how long the state keeps changing after each step, and drops the readings after that.
@@ -130,6 +169,9 @@ func (m *model) learnLateChanges(watches []*watch, ofRereads *state.Mask) {
 		aging, rests := agingFields(changes), 0
 		for n := 1; n <= last; n++ {
 			change := state.Change{Before: w.Readings[n-1].State, After: w.Readings[n].State}
+			if len(changes[n]) > 0 {
+				m.firstChange = min(cmp.Or(m.firstChange, w.length(n)), w.length(n))
+			}
 			late := slices.DeleteFunc(changes[n], func(f state.Field) bool { return slices.ContainsFunc(aging, f.Overlaps) })
 			if len(late) > 0 {
 				rests, step.restsAfter = n, w.length(n)

@@ -12,7 +12,7 @@ type sharedWork map[string]time.Duration
 // modelWork names the work of the runs that learn the model.
 const modelWork = "model"
 
-// comparisonWork is the typical CPU time of a comparison, for each unit of a state's size.
+// comparisonWork is the typical CPU time of parsing and comparing, for each unit of a state's size.
 const comparisonWork = 400 * time.Nanosecond
 
 // A service computes more between two events than the runtime estimates. Routers, validators and ORMs add to that, and
@@ -40,7 +40,7 @@ func (r *runner) addWork(c run.Config, x *run.Result) {
 	}
 	inGo := x.Work() - r.player.system.Services.Work()
 	x.System.ProgramWork += time.Duration(max(r.model.weight-1, 0)) * inGo
-	x.System.ProgramWork += time.Duration(r.player.compared) * comparisonWork
+	x.System.ProgramWork += time.Duration(r.player.system.readSize) * comparisonWork
 	switch {
 	case r.variation == nil && x.Failure != nil:
 		// A replay looks for its cause. The charge is flat, because the number of replays depends on earlier findings.

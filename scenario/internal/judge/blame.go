@@ -23,6 +23,8 @@ func (j *judge) blameState(at *Op) *Failure {
 	switch {
 	case isAfterRestart && race.has(RoleStep):
 		return j.lostAtRestart(at)
+	case !isAfterRestart && last == nil && j.subscriberBefore(at) != nil:
+		return j.blameSubscriber(j.subscriberBefore(at), at)
 	case ops.has(RoleRead) && first(ops, (*Op).isProvisional) == nil, race.has(RoleRead) && race.has(RoleStep):
 		return j.leftByRead(at)
 	case race.has(RoleStep):
@@ -127,6 +129,7 @@ func (j *judge) likeNeitherOrder(got *Reading) *Failure {
 	case race.isDouble() || list(inOrder) == list(reversed):
 		details = comparedWith("one step after the other", inOrder)
 	}
+	details += adviceOnEvents(got, nearest)
 	f := j.blameRace("end like neither of their orders"+listAnswers(race)+details).about(got, nearest)
 	shown := new(Failure).about(got, nearest)
 	if len(nearest) == 0 {

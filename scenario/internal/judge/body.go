@@ -43,6 +43,9 @@ func (j *judge) serialFields(op *Op, request string, depth Depth) (all []state.W
 // findForeignData describes a field that has the rival's value in place of the caller's own value.
 // It returns "" if there is no such field.
 func (j *judge) findForeignData(op *Op, depth Depth) string {
+	if j.hasBodyOfFirstOrder(op) { // The other order then needs no reference.
+		return ""
+	}
 	request, rival := op.Answer.Request, j.history.race().rivalOf(op)
 	got, own, others := j.fieldsIn(op.Answer, request), j.serialFields(op, request, depth), j.serialFields(rival, request, depth)
 	for _, field := range got.Fields() {
@@ -61,6 +64,26 @@ func (j *judge) findForeignData(op *Op, depth Depth) string {
 		}
 	}
 	return ""
+}
+
+// hasBodyOfFirstOrder reports whether a response lacks nothing that it has in the first order. The
+// two copies of a step are interchangeable if they go to one server.
+func (j *judge) hasBodyOfFirstOrder(op *Op) bool {
+	request, race := op.Answer.Request, j.history.race()
+	got := j.fieldsIn(op.Answer, request)
+	isLike := func(side *Op) bool {
+		var own []state.Words
+		for _, want := range j.answersIn(j.orders()[0], side, Quick) {
+			if !want.OK() {
+				return false
+			}
+			own = append(own, j.fieldsIn(want, request))
+		}
+		return !slices.ContainsFunc(got.Fields(), func(f state.Field) bool {
+			return len(slices.DeleteFunc(state.CommonWords(own, f), got.In(f))) > 0
+		})
+	}
+	return isLike(op) || race.isDouble() && !j.Steps[op.Index].HasReplicas && isLike(race.rivalOf(op))
 }
 
 // ordersCommute reports whether both orders of the race end in the same state.

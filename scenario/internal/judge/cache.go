@@ -40,7 +40,7 @@ func (j *judge) stale(r *EarlyReads, got *Reading, depth Depth) []state.Differen
 	if r.Unread != nil {
 		return j.staleAfterJob(r, ref)
 	}
-	strict := got.delayedBy(r.Settled.Age - got.Age) // Waiting must not make the comparison more lenient.
+	strict := got.DelayedBy(r.Settled.Age - got.Age) // Waiting must not make the comparison more lenient.
 	strict.WasReadEarlier = false
 	var early []func(state.Field) bool
 	for _, reading := range r.Early {

@@ -80,7 +80,6 @@ func (s stage) isDue(got *Reading) bool {
 }
 
 func (j *judge) matches(got *Reading, ref *Reference, s stage) bool {
-	j.verdict.Compared += got.State.Size()
 	return j.maskFor(got, ref).Matches(got.State, s.state)
 }
 
@@ -97,9 +96,9 @@ func (j *judge) onlyTimeHasPassed(got *Reading, ref *Reference, s stage) bool {
 	if !s.isDue(overdue) && slices.ContainsFunc(j.nearest(overdue, ref), hasExpired) {
 		return true
 	}
-	onTime := overdue.delayedBy(Covered)
+	onTime := overdue.DelayedBy(Covered)
 	onTime.Age = overdue.Age
-	return j.matches(overdue.delayedBy(got.Age-overdue.Age), ref, s) && !j.matches(onTime, ref, s)
+	return j.matches(overdue.DelayedBy(got.Age-overdue.Age), ref, s) && !j.matches(onTime, ref, s)
 }
 
 // maskFor returns the mask of a reference, with what the circumstances of a reading allow.
@@ -134,7 +133,6 @@ func (j *judge) maskFor(got *Reading, ref *Reference) *state.Mask {
 func (j *judge) nearest(got *Reading, ref *Reference) (nearest []state.Difference) {
 	due := slices.DeleteFunc(slices.Clone(ref.stages), func(s stage) bool { return !s.isDue(got) })
 	for i, s := range due {
-		j.verdict.Compared += got.State.Size()
 		if d := j.maskFor(got, ref).Diff(got.State, s.state); i == 0 || len(d) < len(nearest) {
 			nearest = d
 		}

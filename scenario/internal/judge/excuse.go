@@ -71,6 +71,7 @@ func (j *judge) excusesStruckJob(job, at *Op) bool {
 
 // remarkOnState names the tolerances that an explained state has needed.
 func (j *judge) remarkOnState(at checkpoint) {
+	j.remarkOnEvents(at)
 	j.remarkOnEarlyJob(at.Reading, j.reference(at.run.Sequence, Quick))
 	if slices.ContainsFunc(at.run.Sequence, func(m Move) bool { return m.Role == RoleRestart }) {
 		j.tolerate(cleansUpAtStart)
@@ -127,7 +128,7 @@ func (j *judge) remarkOnStep(op *Op, at checkpoint) {
 		return
 	}
 	for i, a := range at.Reading.State.Answers {
-		if a.Skipped && !j.reference(FirstSteps(op.Index+1), Quick).skips(i) {
+		if a.Skipped && a.Delivery == 0 && !j.reference(FirstSteps(op.Index+1), Quick).skips(i) {
 			j.tolerate(lostResponse, a.Read, step.Name)
 		}
 	}

@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -10,17 +11,23 @@ type Role uint8
 
 // The roles.
 const (
-	RoleStep    Role = iota // The client sends a step.
-	RoleRead                // The client sends one read, which races or meets a fault.
-	RoleJob                 // A periodic job runs.
-	RoleWait                // The client waits until a job is nearly due.
-	RoleRestart             // The servers stop cleanly, and start again.
-	RoleState               // The client sends all reads, while nothing else goes on.
-	RoleCache               // The client sends the reads before and after a change.
-	RoleCount               // The client counts what the servers hold.
+	RoleStep      Role = iota // The client sends a step.
+	RoleRead                  // The client sends one read, which races or meets a fault.
+	RoleJob                   // A periodic job runs.
+	RoleWait                  // The client waits until a job is nearly due.
+	RoleRestart               // The servers stop cleanly, and start again.
+	RoleState                 // The client sends all reads, while nothing else goes on.
+	RoleCache                 // The client sends the reads before and after a change.
+	RoleCount                 // The client counts what the servers hold.
+	RoleSignal                // A server gets SIGTERM while it is at work.
+	RoleLeave                 // A subscriber closes its connection.
+	RoleReconnect             // A subscriber replaces its connection.
+	RoleStall                 // A subscriber stops reading.
+	RoleResume                // All subscribers drop their events so far, so that later events can be compared.
 )
 
-// Actor is a step, a read or a job. The other roles need no index, except that a wait has its job's.
+// Actor is a role with an index, such as of a step, a read or a job. A wait has the index of its job,
+// a signal has the index of its server, and a subscriber has the index of the step that subscribes.
 type Actor struct {
 	Role  Role
 	Index int
@@ -76,10 +83,12 @@ type Op struct {
 	HasOutwaited bool
 
 	// Each of these fields belongs to one role, and is nil otherwise.
-	Overlap *Overlap
-	Job     *JobRun
-	Cache   *EarlyReads
-	Load    *Load
+	Overlap  *Overlap
+	Job      *JobRun
+	Cache    *EarlyReads
+	Load     *Load
+	Shutdown *Shutdown
+	Stall    *Stall
 }
 
 // Add appends operations that have overlapped, or a single operation.
@@ -88,6 +97,21 @@ func (h *History) Add(ops ...*Op) { h.Groups = append(h.Groups, ops) }
 // Remove takes out the group that begins with an operation. op may be nil.
 func (h *History) Remove(op *Op) {
 	h.Groups = slices.DeleteFunc(h.Groups, func(g Group) bool { return g[0] == op })
+}
+
+// Clone returns the history as it is now, so that it can be judged later.
+func (h *History) Clone() *History {
+	clone, copies := *h, map[*Op]*Op{}
+	clone.Groups = nil
+	for _, g := range h.Groups {
+		g = slices.Clone(g)
+		for i, op := range g {
+			g[i] = new(*op)
+			g[i].FirstTry, copies[op] = cmp.Or(copies[op.FirstTry], op.FirstTry), g[i]
+		}
+		clone.Add(g...)
+	}
+	return &clone
 }
 
 // indexOf returns the index of the group that has an operation.

@@ -60,6 +60,8 @@ type Step struct {
 	IsOnce       bool
 	IsRefused    bool // in the listed order
 	Prepares     bool
+	Subscribes   bool // it opens a stream
+	HasReplicas  bool // the sides of a race send it to different servers
 	Supplies     bool // its response has saved values or cookies
 	Saves        []Save
 	Effects      []state.Field  // the fields that it changes
@@ -87,9 +89,8 @@ type Verdict struct {
 	// Failure is nil if the record keeps all promises.
 	Failure *Failure
 
-	Remarks  []Remark
-	Used     []string // the keys of the references that the verdict relies on
-	Compared int      // the total size of the states that were compared
+	Remarks []Remark
+	Used    []string // the keys of the references that the verdict relies on
 
 	// Holds is the answer to a question such as [Explains].
 	Holds bool
@@ -143,7 +144,7 @@ func decide(s *Spec, rule func(*judge) *Failure) Verdict {
 
 // reference returns how a sequence ends without faults. The result has no stages if that is not known.
 func (j *judge) reference(of Sequence, depth Depth) *Reference {
-	need := Need{of, depth}
+	need := Need{j.Simplest(of), depth}
 	key := need.Key()
 	ref := j.References[key]
 	switch {

@@ -224,7 +224,9 @@ func (s search) ways(run serialRun, g Group) []serialRun {
 	case op.IsProbe:
 	case op.Role == RoleStep:
 		return s.waysOfStep(run, op)
-	case op.Role == RoleJob, op.Role == RoleWait:
+	case op.Role == RoleReconnect: // With both connections open, the subscriber need not count as gone.
+		return []serialRun{run.then(op), run}
+	case op.Role == RoleJob, op.Role == RoleWait, op.isOfSubscriber():
 		return []serialRun{run.then(op)}
 	case op.Role == RoleRestart && op.After > 0 && s.isLiteral: // A start may clean up what has grown old.
 		return []serialRun{run, run.then(op)}
@@ -278,13 +280,13 @@ func (s search) isSupersededByRetry(op *Op) bool {
 
 // waysOfRace returns both orders of a race, and then the runs without the steps that have failed.
 func (s search) waysOfRace(run serialRun, race Group) (ways []serialRun) {
-	changes := slices.Concat(race.with(RoleStep), race.with(RoleJob))
+	changes := slices.DeleteFunc(slices.Clone(race), func(op *Op) bool { return op.Role == RoleRead })
 	if len(changes) == 2 && race.isDouble() && s.Steps[race[0].Index].IsIdempotent {
 		ways = []serialRun{run.then(race[0])} // Two copies count as one.
 	} else {
 		ways = ordersOf(run, race)
 		for _, op := range changes {
-			if len(changes) == 2 && op.hasFailed() {
+			if len(changes) == 2 && (op.hasFailed() || op.Role == RoleReconnect) {
 				ways = append(ways, run.then(race.rivalOf(op)))
 			}
 		}

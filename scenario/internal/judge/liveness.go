@@ -48,7 +48,7 @@ func (j *judge) everythingEnds() *Failure {
 			return notRecovered(op)
 		}
 	}
-	return nil
+	return cmp.Or(j.shutdownsAreGraceful(), j.stallsBlockNobody())
 }
 
 // showsOutage reports whether a probe has hung, or was turned away unlike in a serial run.

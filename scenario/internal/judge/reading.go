@@ -27,8 +27,8 @@ type Circumstances struct {
 	WasReadEarlier bool // so a cache can hold an older state
 }
 
-// delayedBy returns the reading as if the client had seen the same state some time later.
-func (r *Reading) delayedBy(d time.Duration) *Reading {
+// DelayedBy returns the reading as if the client had seen the same state some time later.
+func (r *Reading) DelayedBy(d time.Duration) *Reading {
 	later := *r
 	later.State = new(*r.State)
 	later.State.At = r.State.At.Add(d)

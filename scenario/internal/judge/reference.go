@@ -153,6 +153,9 @@ func (r *Reference) agedMask() *state.Mask {
 	return r.aged
 }
 
+// roughly is the unit of [Reference.RestsAfter]. Similar sequences then have the same value.
+const roughly = 5 * time.Second
+
 // addStages adds the states of a sample. usual is the first reading of the first sample.
 func (r *Reference) addStages(sample *Sample, usual *Reading, earlier []*state.State) {
 	if sample.Pace == Unfinished {
@@ -177,7 +180,7 @@ func (r *Reference) addStages(sample *Sample, usual *Reading, earlier []*state.S
 				current.expired, current.notBefore = slices.Concat(current.expired, changed), current.usualAge
 			}
 			if sample.Pace == Usual {
-				r.RestsAfter = max(r.RestsAfter, reading.Age-sample.SentBy)
+				r.RestsAfter = max(r.RestsAfter, (reading.Age-sample.SentBy).Truncate(roughly)+roughly)
 				r.HasSlowJob = r.HasSlowJob || !isExpiry
 			}
 		}

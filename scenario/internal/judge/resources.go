@@ -15,6 +15,7 @@ const (
 	PooledConnection          // An open transaction has such a connection too.
 	ResponseBody
 	Handler
+	Goroutine
 )
 
 // leakTexts has the name of each resource, and what a line does that leaks it.
@@ -22,6 +23,7 @@ var leakTexts = map[Resource]struct{ name, act string }{
 	Socket:           {"a connection", "opens a connection with every repeat, and closes none"},
 	PooledConnection: {"a connection", "takes a connection or a transaction from its pool with every repeat, and gives none back"},
 	ResponseBody:     {"a response body", "gets a response with every repeat, and does not close its body"},
+	Goroutine:        {"a goroutine", "keeps another goroutine waiting with every repeat; end that wait when the connection ends"},
 	Handler:          {"its handler", "keeps another handler waiting with every repeat; give that call a timeout or the request's context"},
 }
 
@@ -33,6 +35,9 @@ type Holding struct {
 
 // Cause returns the text for [Answer.BlockedBy].
 func (h Holding) Cause() string { return "the connections of " + h.Line }
+
+// MayBePooled reports whether a pool that the runtime does not know can keep the resource.
+func (h Holding) MayBePooled() bool { return h.Resource == Socket || h.Resource == Goroutine }
 
 // Held has an item for each resource that the programs have.
 type Held []Holding
@@ -72,31 +77,34 @@ type Load struct {
 	Waited time.Duration
 }
 
-// Growing returns a line that takes more resources with the repeats.
+// Growing returns a line that takes more resources with the repeats. It prefers a line that keeps them.
 func (l *Load) Growing() (line Holding, ok bool) {
 	if len(l.Samples) == 0 {
 		return Holding{}, false
 	}
 	last := l.Samples[len(l.Samples)-1]
-	if i := slices.IndexFunc(last, l.grows); i >= 0 {
-		return last[i], true
+	lasts := func(h Holding) bool { return l.Left.Count(h) >= last.Count(h) && l.grows(h) }
+	for _, fits := range []func(Holding) bool{lasts, l.grows} {
+		if i := slices.IndexFunc(last, fits); i >= 0 {
+			return last[i], true
+		}
 	}
 	return Holding{}, false
 }
 
 // grows needs only two repeats that take something, because a pool may then be empty. But an
-// unknown pool opens sockets until it is full, so sockets must grow with every repeat.
+// unknown pool grows until it is full, so its resources must grow with every repeat.
 func (l *Load) grows(h Holding) bool {
-	isSocket, last := h.Resource == Socket, len(l.Samples)-1
+	mayBePooled, last := h.MayBePooled(), len(l.Samples)-1
 	rises := 0
 	for i, before := range l.Samples[:last] {
 		// The first request may take another path than its repeats.
-		if l.Samples[i+1].Count(h) > before.Count(h) && (!isSocket || i > 0) {
+		if l.Samples[i+1].Count(h) > before.Count(h) && (!mayBePooled || i > 0) {
 			rises++
 		}
 	}
 	gain := l.Samples[last].Count(h) - l.Samples[0].Count(h)
-	return gain >= 2 && (rises >= 2 || l.Subject == AnyJob) && (!isSocket || rises == last-1)
+	return gain >= 2 && (rises >= 2 || l.Subject == AnyJob) && (!mayBePooled || rises == last-1)
 }
 
 // Leaks reports whether such a line has given nothing back during the wait.

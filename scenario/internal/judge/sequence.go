@@ -68,10 +68,27 @@ func (s Sequence) Steps() (steps []int) {
 // Extent returns the index after the highest step.
 func (s Sequence) Extent() int { return slices.Max(append(s.Steps(), none)) + 1 }
 
-// IsListed reports whether the sequence has the first steps as they are listed, apart from renewals.
+// IsListed reports whether the sequence has the first steps as they are listed, apart from moves
+// that change nothing.
 func (s Sequence) IsListed() bool {
-	listed := slices.DeleteFunc(slices.Clone(s), func(m Move) bool { return m.IsRenewal })
+	listed := slices.DeleteFunc(slices.Clone(s), func(m Move) bool { return m.IsRenewal || m.Role == RoleResume })
 	return slices.Equal(listed, FirstSteps(len(listed)))
+}
+
+// Simplest returns an equivalent sequence, so that more histories share a reference. The sides of a
+// race are plain steps if they go to one server and save nothing.
+func (s *Spec) Simplest(sequence Sequence) Sequence {
+	simple := slices.Clone(sequence)
+	for i, m := range sequence {
+		if !m.IsRacing {
+			continue
+		}
+		if step := &s.Steps[m.Index]; step.Supplies || step.HasReplicas {
+			return sequence
+		}
+		simple[i].IsRacing, simple[i].Side = false, 0
+	}
+	return simple
 }
 
 func (s *Spec) describe(sequence Sequence) string {

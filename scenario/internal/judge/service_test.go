@@ -100,7 +100,7 @@ func newSpec(edit func(*Spec)) *Spec {
 	}
 	s := &Spec{References: map[string]*Reference{}, Steps: []Step{
 		{Name: "open", Effects: effects(empty, opened)},
-		{Name: "pay", Effects: effects(opened, paid), Saves: []Save{{"receipt", "id"}}},
+		{Name: "pay", Effects: effects(opened, paid), HasReplicas: true, Saves: []Save{{"receipt", "id"}}},
 	}}
 	for n, body := range []string{empty, opened, paid} {
 		s.refer(FirstSteps(n), read(body))

@@ -41,6 +41,10 @@ const (
 	quota
 	starvesUntilTimeout
 	unconfirmedLeak
+	turnedAwayAtShutdown
+	eventsAroundBreak
+	eventBesideSnapshot
+	waitsForSubscriber
 	exitsDuringUpgrade
 	migratesInBackground
 	releaseFailsAlone
@@ -258,6 +262,33 @@ var tolerances = [...]struct {
 		reason:   "A program may keep one connection on purpose.",
 		severity: Warning,
 		format:   "%s still holds %s long after a failed call; check that its error path releases it",
+	},
+
+	// Shutdowns and streams
+	turnedAwayAtShutdown: {
+		what: "During a shutdown, a request is told to try later, gets an error of unknown class, or loses its " +
+			"connection before its handler has begun.",
+		reason:   "The client can try another replica.",
+		severity: Note,
+		format:   "%s can get %s during a shutdown",
+	},
+	eventsAroundBreak: {
+		what:     "Events are lost or repeated around a fault or a broken connection.",
+		reason:   "Few streams promise more.",
+		severity: Note,
+		format:   "the events of %s were not compared around faults and broken connections",
+	},
+	eventBesideSnapshot: {
+		what:     "A client that subscribes during a step gets an extra event.",
+		reason:   "A service that subscribes before it takes its snapshot sends that change twice.",
+		severity: Warning,
+		format:   "%s can send a change twice to a client that subscribes during it; check that clients expect that",
+	},
+	waitsForSubscriber: {
+		what:     "A subscriber that stops reading delays other clients, for less than `QuietFor` in all.",
+		reason:   "A service may wait briefly before it drops a subscriber.",
+		severity: Warning,
+		format:   "a subscriber of %s that stops reading delays %s for a while; give each subscriber a queue",
 	},
 
 	// Upgrades

@@ -235,7 +235,6 @@ func (j *judge) maskOf(r *Releases, got *Reading) *state.Mask {
 }
 
 func (j *judge) diffUpgraded(u *Upgrade, r *Releases, got, old, fresh *Reading) state.Upgraded {
-	j.verdict.Compared += got.State.Size()
 	releases := state.Releases{Old: old.State, Fresh: fresh.State, OldFields: r.OldFields}
 	all := j.maskOf(r, got).DiffUpgraded(got.State, releases)
 	all.Wrong = slices.DeleteFunc(all.Wrong, func(d state.Difference) bool {

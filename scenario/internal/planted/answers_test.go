@@ -1,12 +1,15 @@
 package planted
 
 import (
+	"encoding/json"
 	"log"
 	"net/http"
 	"slices"
 	"sync"
 	"testing"
+	"time"
 
+	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/scenario"
 )
 
@@ -83,5 +86,48 @@ func TestLastSeatBeforeThereIsRoom(t *testing.T) {
 			api.Read("GET /")
 		},
 		bug: `PUT /a and PUT /b at once`,
+	}.check(t)
+}
+
+func TestCallersShareAResponse(t *testing.T) {
+	service{
+		steps: func(_ *scenario.Scenario, api *scenario.API) {
+			api.Step("POST /tea", "")
+			api.Step("POST /milk", "")
+			api.Read("GET /")
+		},
+		routes: func(a *app) {
+			raise, latest := a.count(), ""
+			a.HandleFunc("POST /{item}", func(w http.ResponseWriter, r *http.Request) {
+				item := r.PathValue("item")
+				a.locked(func() { latest = item })
+				if raise(); a.hasBug {
+					a.locked(func() { item = latest })
+				}
+				_ = json.NewEncoder(w).Encode(object{"ordered": item})
+			})
+		},
+		bug: `which belongs to POST /`,
+	}.check(t)
+}
+
+func TestHangUpLeavesHalfAStep(t *testing.T) {
+	service{
+		faults: []fault.Kind{fault.HangUp},
+		steps:  postAndGet,
+		routes: func(a *app) {
+			var debits, credits int
+			a.HandleFunc("POST /", func(_ http.ResponseWriter, r *http.Request) {
+				a.Lock()
+				defer a.Unlock()
+				debits++
+				save(debits)
+				if time.Sleep(10 * time.Millisecond); r.Context().Err() == nil || !a.hasBug {
+					credits++
+				}
+			})
+			a.show("GET /", func() any { return object{"debits": debits, "credits": credits} })
+		},
+		bug: `partial write`,
 	}.check(t)
 }

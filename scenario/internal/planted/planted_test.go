@@ -58,7 +58,8 @@ func (s service) searchesHere(t *testing.T) bool {
 	return *form != ""
 }
 
-func expect(t *testing.T, form, pattern string) {
+// expect searches one form, and returns its output. settings are further variables.
+func expect(t *testing.T, form, pattern string, settings ...string) string {
 	t.Helper()
 	self, err := os.Executable()
 	if err != nil {
@@ -67,10 +68,12 @@ func expect(t *testing.T, form, pattern string) {
 	cmd := exec.Command(self, "-test.v", "-test.run=^"+t.Name()+"$", "-form="+form)
 	cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "FAULTLINE_") })
 	cmd.Env = append(cmd.Env, "FAULTLINE_SITES=all", "FAULTLINE_SHRINK=off", "FAULTLINE_ARTIFACTS=off", "FAULTLINE_PARALLEL=1")
+	cmd.Env = append(cmd.Env, settings...)
 	output, err := cmd.CombinedOutput()
 	if (err != nil) != (form == "bug") || !regexp.MustCompile(pattern).Match(output) {
 		t.Errorf("the form %q has ended with the error %v, and must print %q:\n%s", form, err, pattern, output)
 	}
+	return string(output)
 }
 
 func (s service) search(t *testing.T, hasBug bool) {
@@ -85,6 +88,10 @@ func (s service) search(t *testing.T, hasBug bool) {
 		serve := func(*faultline.Node) {
 			a := &app{ServeMux: http.NewServeMux(), hasBug: hasBug, mails: &mails}
 			s.routes(a)
+			if a.stop != nil {
+				a.serveUntilSignal()
+				return
+			}
 			must(http.ListenAndServe(":80", a))
 		}
 		w.GoServer("app", serve)
@@ -110,7 +117,8 @@ type app struct {
 	*http.ServeMux
 	sync.Mutex
 	hasBug bool
-	mails  *[]string // outlives the process
+	stop   func(*http.Server) // runs at SIGTERM; nil for a program without a handler
+	mails  *[]string          // outlives the process
 }
 
 func (a *app) locked(f func()) {

@@ -72,7 +72,7 @@ func TestOvertakenReadFillsTheCache(t *testing.T) {
 				_ = json.NewEncoder(w).Encode(n)
 			})
 		},
-		bug: `POST / and GET / at once can leave a wrong state`,
+		bug: `POST / and GET / at once can leave data too low`,
 	}.check(t)
 }
 
@@ -168,7 +168,7 @@ func TestCutAnswerIsCached(t *testing.T) {
 				return object{"posts": load[int](), "terms": len(terms)}
 			})
 		},
-		bug:   `a fault in GET / can leave a wrong state`,
+		bug:   `a fault in GET / can leave terms too low`,
 		fixed: `a fault can make GET / succeed with a wrong response`,
 	}.check(t)
 }

@@ -135,6 +135,6 @@ func TestExtensionOfAnExpiringTicketIsLost(t *testing.T) {
 				return object{"ends": end, "valid": time.Now().Before(end)}
 			})
 		},
-		bug: `two POST / at once end like neither(?s).*ends in GET /`,
+		bug: `two POST / at once leave ends wrong in GET /`,
 	}.check(t)
 }

@@ -33,9 +33,10 @@ func (s *State) ofOtherSide() *State {
 // comparison compares two states.
 type comparison struct {
 	*operands
-	isQuick bool  // one difference is enough, and it needs no description
-	isCopy  bool  // the item is an extra copy, so it may have an ID that nobody has saved
-	cell    *cell // of the reference, if the values are in one
+	isQuick     bool  // one difference is enough, and it needs no description
+	isCopy      bool  // the item is an extra copy, so it may have an ID that nobody has saved
+	allowsExtra bool  // a list may have items that the reference lacks
+	cell        *cell // of the reference, if the values are in one
 }
 
 // operands is two states, and what has been worked out about them so far.
@@ -69,7 +70,7 @@ func (c comparison) diffStates() (differences []Difference) {
 			d := Difference{Field: whole, got: g.shown(), want: w.shown(), isOutage: g.IsOutage}
 			differences = append(differences, c.report(d)...)
 		case g.Problem == "" && !reflect.DeepEqual(g.Value, w.Value):
-			differences = append(differences, c.diff(whole, g.Value, w.Value)...)
+			differences = append(differences, c.diffValues(g, w)...)
 		}
 		differences = append(differences[:earlier], onReplica(g.Replica, differences[earlier:], differences[:earlier])...)
 		if c.isQuick && len(differences) > 0 {

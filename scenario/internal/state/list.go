@@ -10,13 +10,19 @@ func (c comparison) diffLists(f Field, got, want []any) []Difference {
 	if len(got) == 1 && len(want) == 1 {
 		return c.diff(f.items(), got[0], want[0])
 	}
+	if slices.EqualFunc(got, want, func(g, w any) bool { return c.matches(f.items(), g, w) }) { // Most lists keep their order.
+		return nil
+	}
 	whole := Difference{Field: f, got: got, want: want}
 	anyLength := c.treatmentOf(f).isLeftOut
-	if c.isQuick && !anyLength && (len(got) < len(want) || len(got) > len(want) && !c.mayRepeat(f)) {
+	if c.isQuick && !anyLength && (len(got) < len(want) || len(got) > len(want) && !c.mayRepeat(f) && !c.allowsExtra) {
 		return []Difference{whole}
 	}
 	m := c.match(f.items(), got, want)
 	extra, missing := m.unpaired()
+	if c.allowsExtra && len(missing) == 0 {
+		return nil
+	}
 	if len(extra) > len(missing) {
 		others := m.withoutCopies(extra, len(extra)-len(missing))
 		whole.isRepeat = len(others) == 0

@@ -26,6 +26,7 @@ type Answer struct {
 	Problem  string // such as "404 Not Found"; empty if the read has succeeded
 	Detail   string // of the problem; it is shown, and not compared
 	Value    any    // from [Parse]
+	Delivery Delivery
 }
 
 func (a Answer) hasValue() bool { return !a.Skipped && a.Problem == "" }

@@ -11,6 +11,11 @@ import (
 // A value is nil, a string, a bool, a json.Number, a []any, a map[string]any, a record, a block, an entry
 // or Routes.
 
+// ValueTypes returns an example of each of those types.
+func ValueTypes() []any {
+	return []any{"", false, json.Number(""), []any{}, map[string]any{}, record{}, block{}, entry{}, Routes{}}
+}
+
 // block is an element of a page whose lines belong together, such as a row of a table. The lines before its first
 // cell count as cell 0.
 type block []cell

@@ -61,7 +61,7 @@ func TestProfile(t *testing.T) {
 // Three pairs fail in two ways each. The second handler fails only in pairs in which the first handler fails too.
 func TestTwoHandlersAreTwoFindings(t *testing.T) {
 	result := findings.Run(t, "TestProfile", "BUG=1", "FAULTLINE_SITES=all")
-	result.Expect(t, true, `finding 2.*POST /verify at once.*public wrong in GET /`)
+	result.Expect(t, true, `finding 2.*POST /verify at once leave (public|dark) wrong in GET /`)
 	if strings.Contains(result.Output, "finding 3") || strings.Count(result.Output, "also: ") != 4 {
 		t.Errorf("want two findings with six failures:\n%s", result.Output)
 	}

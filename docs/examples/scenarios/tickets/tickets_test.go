@@ -78,7 +78,7 @@ func TestFindsPlantedBugs(t *testing.T) {
 		"stale-lock":   {"redeem", `fails, and so does every retry`},
 		"ignores-key":  {"key", `POST /tickets has a second effect`},
 		"checks-early": {"redeem", `POST /vouchers/club has succeeded twice`},
-		"lost-renewal": {"renew", `two POST /renew at once end like neither(?s).*expires in GET /account differs\s+got  "2026-01-02`},
+		"lost-renewal": {"renew", `two POST /renew at once leave expires wrong(?s).*expires in GET /account differs\s+got  "2026-01-02`},
 	} {
 		t.Run(bug, func(t *testing.T) {
 			settings := []string{"STEPS=read " + c.steps, "BUG=" + bug}

@@ -33,6 +33,7 @@ func setup(w *faultline.World, s *scenario.Scenario) {
 	w.Commands(2, "app", ".").Env("DATABASE_URL=postgres://db/app?pool_max_conns=3").Ready(faultline.Listens(80))
 	w.GoServer("registry", serveRegistry)
 	api := s.HTTP("http://app-0", "http://app-1")
+	api.Stream("GET /events")
 	api.Step("POST /domains?name=example.org", "").Save("domain", "number")
 	api.Step("PUT /domains/{{domain}}/contact?mail=owner@example.org", "")
 	api.Step("POST /domains/{{domain}}/renewals", "")

@@ -133,9 +133,9 @@ func TestFindsRaces(t *testing.T) {
 		t.Skipf("the scenarios cannot run here:\n%s", output)
 	}
 	for _, want := range []string{
-		`two join at once end like neither(?s).*members has 2 items, want 1.*T2: SELECT code FROM invitations`,
-		`two extend at once end like neither(?s).*in licenses differs\s+got  "2000-01-31 .*want "2000-03-01 `,
-		`transfer and erase at once deadlock in the database`,
+		`two join at once leave(?s).*members has 2 items, want 1.*T2: SELECT code FROM invitations`,
+		`two extend at once leave(?s).*in licenses differs\s+got  "2000-01-31 .*want "2000-03-01 `,
+		`transfer and erase at once deadlock; one gets`,
 	} {
 		if !regexp.MustCompile(want).Match(output) {
 			t.Fatalf("the output lacks %q:\n%s", want, output)

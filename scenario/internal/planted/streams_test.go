@@ -1,0 +1,194 @@
+package planted
+
+import (
+	"fmt"
+	"net/http"
+	"runtime"
+	"testing"
+	"time"
+
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/scenario"
+)
+
+// flaw is what the form with the bug does wrong.
+type flaw int
+
+const (
+	noFlaw flaw = iota
+	subscribesAfterSnapshot
+	removesNewConnection
+	waitsForQueue
+	ignoresDeparture
+	closesQueueEarly
+	ignoresShutdown
+	floods
+)
+
+// ticker is a service that counts posts, and streams each new count to one client.
+type ticker struct {
+	*app
+	flaw    flaw
+	queue   chan int // nil without a subscriber
+	closing chan struct{}
+}
+
+func (k *ticker) has(f flaw) bool { return k.hasBug && k.flaw == f }
+
+func (k *ticker) post() {
+	count := load[int]() + 1
+	save(count)
+	if k.queue != nil && (len(k.queue) < cap(k.queue) || k.has(waitsForQueue)) {
+		k.queue <- count
+	}
+}
+
+func (k *ticker) subscribe(queue chan int) {
+	k.Lock()
+	defer k.Unlock()
+	queue <- load[int]()
+	if k.has(subscribesAfterSnapshot) {
+		k.Unlock()
+		runtime.Gosched()
+		k.Lock()
+	}
+	k.queue = queue
+}
+
+func (k *ticker) unsubscribe(queue chan int) {
+	if k.has(closesQueueEarly) {
+		close(queue)
+	}
+	k.Lock()
+	defer k.Unlock()
+	if k.queue == queue || k.has(removesNewConnection) {
+		k.queue = nil
+	}
+}
+
+func (k *ticker) stream(w http.ResponseWriter, r *http.Request) {
+	w.Header().Set("Content-Type", "text/event-stream")
+	queue, gone := make(chan int, 8), r.Context().Done()
+	k.subscribe(queue)
+	defer k.unsubscribe(queue)
+	var heartbeats <-chan time.Time
+	switch {
+	case k.flaw == noFlaw:
+		heartbeats = time.Tick(5 * time.Minute)
+	case k.has(floods):
+		heartbeats = time.Tick(time.Millisecond)
+	case k.has(ignoresDeparture):
+		gone = nil
+	}
+	for {
+		select {
+		case count := <-queue:
+			_, _ = fmt.Fprintf(w, "data: {\"count\": %d}\n\n", count)
+		case now := <-heartbeats:
+			_, _ = fmt.Fprintf(w, "data: {\"ping\": %q}\n\n:%4000s\n", now, "")
+		case <-gone:
+			return
+		case <-k.closing:
+			return
+		}
+		_ = http.NewResponseController(w).Flush()
+	}
+}
+
+func tickerWith(f flaw, bug string, faults ...fault.Kind) service {
+	return service{
+		faults: faults,
+		steps: func(s *scenario.Scenario, api *scenario.API) {
+			api.Stream("GET /events")
+			postAndGet(s, api)
+		},
+		routes: func(a *app) {
+			k := &ticker{app: a, flaw: f, closing: make(chan struct{})}
+			a.change("POST /", k.post)
+			a.show("GET /", func() any { return object{"count": load[int]()} })
+			a.HandleFunc("GET /events", k.stream)
+			a.stop = func(server *http.Server) {
+				if !k.has(ignoresShutdown) {
+					close(k.closing)
+				}
+				drain(server, time.Hour)
+			}
+		},
+		bug: bug,
+	}
+}
+
+// expectBug searches only the form with the bug, because all flaws have the same fixed form.
+func (s service) expectBug(t *testing.T) {
+	if !s.searchesHere(t) {
+		expect(t, "bug", s.bug)
+	}
+}
+
+func TestCorrectStream(t *testing.T) {
+	s := tickerWith(noFlaw, "", fault.Terminate, fault.Kill, fault.HangUp, fault.LoseAnswer)
+	s.fixed = `count as heartbeats of GET /events: {"ping"`
+	s.check(t)
+}
+
+func TestStreamMissesAnEvent(t *testing.T) {
+	tickerWith(subscribesAfterSnapshot, `GET /events and POST / at once`).expectBug(t)
+}
+
+func TestOldConnectionRemovesTheNew(t *testing.T) {
+	tickerWith(removesNewConnection, `GET /events loses track of a subscriber`).expectBug(t)
+}
+
+func TestStalledSubscriberBlocksAStep(t *testing.T) {
+	tickerWith(waitsForQueue, `blocks other clients when its subscriber stops reading\s+POST / has waited for 20s; it waits at`).expectBug(t)
+}
+
+func TestSubscriberLeavesAGoroutine(t *testing.T) {
+	tickerWith(ignoresDeparture, `leaks a goroutine when its subscribers leave\s+streams_test.go:\d+`).expectBug(t)
+}
+
+func TestStepMeetsASubscriberThatLeaves(t *testing.T) {
+	tickerWith(closesQueueEarly, `send on closed channel`).expectBug(t)
+}
+
+func TestStreamBlocksAShutdown(t *testing.T) {
+	tickerWith(ignoresShutdown, `app does not exit after SIGTERM.*\s+it waits at shutdown_test.go:\d+`, fault.Terminate).expectBug(t)
+}
+
+func TestEndlessStreamIsAnError(t *testing.T) {
+	tickerWith(floods, `streams_test.go:\d+: GET /events sends more than 1 MiB`).expectBug(t)
+}
+
+// Both forms send only the latest count. The fixed form says so.
+func TestMergedEventsNeedOneLine(t *testing.T) {
+	service{
+		steps: func(s *scenario.Scenario, api *scenario.API) {
+			if stream := api.Stream("GET /events"); *form == "fixed" {
+				stream.Merged()
+			}
+			postAndGet(s, api)
+		},
+		routes: func(a *app) {
+			count, changed := 0, make(chan struct{})
+			a.change("POST /", func() {
+				close(changed)
+				count, changed = count+1, make(chan struct{})
+			})
+			a.show("GET /", func() any { return object{"count": count} })
+			a.HandleFunc("GET /events", func(w http.ResponseWriter, r *http.Request) {
+				for r.Context().Err() == nil {
+					a.Lock()
+					latest, next := count, changed
+					a.Unlock()
+					_, _ = fmt.Fprintf(w, "{\"count\": %d}\n", latest)
+					_ = http.NewResponseController(w).Flush()
+					select {
+					case <-next:
+					case <-r.Context().Done():
+					}
+				}
+			})
+		},
+		bug: `mark the stream as Merged`,
+	}.check(t)
+}
