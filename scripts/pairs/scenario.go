@@ -6,12 +6,12 @@ import (
 	"path/filepath"
 )
 
-// firstScenarios is the commit that the cost of a scenario is compared with.
-const firstScenarios = "88877d40"
+// scenarioBaseline is the commit that the cost of a scenario is compared with.
+const scenarioBaseline = "897134ff"
 
-// prepareScenario copies the module of a job for each side. Base uses the library of firstScenarios.
+// prepareScenario copies the module of a job for each side. Base uses the library of scenarioBaseline.
 func (b *bench) prepareScenario(j job) error {
-	old, err := b.w.Checkout(firstScenarios, filepath.Join(b.dir, firstScenarios))
+	old, err := b.w.Checkout(scenarioBaseline, filepath.Join(b.dir, firstScenarios))
 	if err != nil {
 		return err
 	}
@@ -33,7 +33,7 @@ func (b *bench) runScenario(j job, results samples) error {
 			"FAULTLINE_PARALLEL=1",
 			"BENCHMARK=BenchmarkPair/" + j.name + "/" + side,
 		}
-		out, _, err := output(b.command(dir, env, "go", "test", "-count=1", "-vet=off", "-v", "."))
+		out, _, err := output(b.command(dir, env, "go", "test", "-count=1", "-vet=off", "-v", "-run=/call_sites", "."))
 		if err == nil {
 			err = results.read(out)
 		}

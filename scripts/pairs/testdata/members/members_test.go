@@ -9,17 +9,19 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
 	"github.com/hmdsefi/faultline/scenario"
 	"github.com/hmdsefi/faultline/services/postgres"
 )
 
-// TestMembers prints the CPU time of a run as a line of the benchmark that $BENCHMARK names. Reference runs count as runs.
+// TestMembers prints the CPU time of a search as a line of the benchmark that $BENCHMARK names. The caller selects
+// only the call sites. With these faults, every release then tries the same runs.
 func TestMembers(t *testing.T) {
 	faultline.ContinueSimulated(t)
-	runs := 0
-	scenario.Run(t, faultline.Options{Seeds: 20}, func(w *faultline.World, s *scenario.Scenario) {
-		runs++
+	t.Setenv("FAULTLINE_SITES", "all")
+	scenario.Run(t, faultline.Options{}, func(w *faultline.World, s *scenario.Scenario) {
+		w.Faults(fault.Default().Only(fault.LoseAnswer, fault.CutRequest, fault.Kill))
 		postgres.Add(w, "db", postgres.Options{})
 		w.Command("members", ".").Ready(faultline.Listens(8080))
 		api := s.HTTP("http://members:8080")
@@ -27,7 +29,7 @@ func TestMembers(t *testing.T) {
 		api.Step("PUT /members/ann/points", "")
 		api.Read("GET /members")
 	})
-	fmt.Println(os.Getenv("BENCHMARK"), runs, cpuTime(os.Getpid()).Nanoseconds()/int64(runs), "cpu-ns/op")
+	fmt.Println(os.Getenv("BENCHMARK"), 1, cpuTime(os.Getpid()).Nanoseconds(), "cpu-ns/op")
 }
 
 // cpuTime returns the CPU time of a process and of all its descendants. PostgreSQL is still running, so getrusage
