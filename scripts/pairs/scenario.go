@@ -11,7 +11,7 @@ const scenarioBaseline = "897134ff"
 
 // prepareScenario copies the module of a job for each side. Base uses the library of scenarioBaseline.
 func (b *bench) prepareScenario(j job) error {
-	old, err := b.w.Checkout(scenarioBaseline, filepath.Join(b.dir, firstScenarios))
+	old, err := b.w.Checkout(scenarioBaseline, filepath.Join(b.dir, scenarioBaseline))
 	if err != nil {
 		return err
 	}
