@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hmdsefi/faultline/kernel/fact"
 	"github.com/hmdsefi/faultline/scenario/internal/feed"
-	"github.com/hmdsefi/faultline/simnet/stream"
 )
 
 // handshakeTime is how long a subscriber waits for a response or a first event. Many servers send
@@ -23,8 +23,8 @@ type connection struct {
 	call    *Call
 	cancel  context.CancelFunc
 	onEvent func(*connection, feed.Event)
-	sockets []*stream.Conn // the client has dialed them during the handshake
-	lastID  string         // of a server-sent event
+	sockets []socket // the client has dialed them during the handshake
+	lastID  string   // of a server-sent event
 
 	began  time.Time
 	isOpen bool          // the server has accepted it
@@ -58,7 +58,7 @@ func (s *Stream) connect(from *Call, onEvent func(*connection, feed.Event)) *con
 	case <-conn.ended:
 	case <-time.After(handshakeTime):
 	}
-	conn.sockets = slices.DeleteFunc(s.client.system.sockets(), func(c *stream.Conn) bool { return slices.Contains(earlier, c) })
+	conn.sockets = slices.DeleteFunc(s.client.system.sockets(), func(c socket) bool { return slices.Contains(earlier, c) })
 	return conn
 }
 
@@ -105,12 +105,21 @@ func (c *connection) giveUp(mistake string) {
 	c.cancel()
 }
 
+// socket is the client's end of a simulated TCP connection.
+type socket interface {
+	ID() fact.Connection
+	Remote() string
+	IsClosed() bool
+}
+
 // sockets returns the open connections from the client to the servers.
-func (s *system) sockets() (open []*stream.Conn) {
+func (s *system) sockets() (open []socket) {
 	inSimulator(func() {
-		open = slices.DeleteFunc(s.Machines.Streams.Host(customerNode).Conns(), func(c *stream.Conn) bool {
-			return c.IsClosed() || !s.isServer(s.Sim.Node(c.Remote()))
-		})
+		for _, c := range s.Machines.Streams.Host(customerNode).Conns() {
+			if !c.IsClosed() && s.isServer(s.Sim.Node(c.Remote())) {
+				open = append(open, c)
+			}
+		}
 	})
 	return open
 }

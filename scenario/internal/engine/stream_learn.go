@@ -11,7 +11,6 @@ import (
 	"github.com/hmdsefi/faultline/scenario/internal/feed"
 	"github.com/hmdsefi/faultline/scenario/internal/judge"
 	"github.com/hmdsefi/faultline/scenario/internal/state"
-	"github.com/hmdsefi/faultline/simnet/stream"
 )
 
 // streamModel is what is known of a stream.
@@ -86,7 +85,7 @@ func (l *learner) listen(step int, later []int) (heard listening) {
 		})
 		conn.close()
 		time.Sleep(l.settle)
-		isOpen := func(socket *stream.Conn) bool { return !socket.IsClosed() }
+		isOpen := func(s socket) bool { return !s.IsClosed() }
 		heard.ownsSockets = len(conn.sockets) > 0 && !slices.ContainsFunc(conn.sockets, isOpen)
 		if heard.mistake = conn.mistake; conn.end == nil {
 			heard.mistake = "does not return when the context of its call ends; close its connection then, such as with context.AfterFunc"

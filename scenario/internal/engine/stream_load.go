@@ -5,7 +5,6 @@ import (
 
 	"github.com/hmdsefi/faultline/scenario/internal/feed"
 	"github.com/hmdsefi/faultline/scenario/internal/judge"
-	"github.com/hmdsefi/faultline/simnet/stream"
 )
 
 // longestQueue is more events than a queue of 1,024 takes.
@@ -161,7 +160,7 @@ func (p *player) isDelayed(step int, stall *judge.Stall) bool {
 }
 
 // clog makes the servers' writes to some sockets of the client wait.
-func (s *system) clog(sockets []*stream.Conn) (release func()) {
+func (s *system) clog(sockets []socket) (release func()) {
 	var releases []func()
 	inSimulator(func() {
 		for _, own := range sockets {
