@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"math"
-	"os"
 	"slices"
 	"syscall"
 	"time"
@@ -27,7 +26,7 @@ type Backend struct {
 	OnBarrier func()
 
 	socket int
-	gate   *os.File
+	gate   gateSocket
 	frames *bufio.Reader
 }
 
@@ -94,17 +93,17 @@ type frame struct{ Kind, Value, Detail int64 }
 
 // Connect starts a backend, which has not read its startup message yet.
 func (s *Server) Connect(startup []byte) (*Backend, error) {
-	pair, err := syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0)
+	ours, theirs, err := newGateSocket()
 	if err != nil {
 		return nil, fmt.Errorf("socketpair: %w", err)
 	}
-	b := &Backend{gate: os.NewFile(uintptr(pair[0]), "gate"), Deadline: Never, OnBarrier: func() {}}
+	b := &Backend{gate: ours, Deadline: Never, OnBarrier: func() {}}
 	b.frames = bufio.NewReader(b.gate)
 	if b.socket, err = dialSocket(s.scratch.Dir); err == nil {
-		err = syscall.Sendmsg(b.socket, startup, syscall.UnixRights(pair[1]), nil, syscall.MSG_NOSIGNAL)
+		err = syscall.Sendmsg(b.socket, startup, syscall.UnixRights(theirs), nil, syscall.MSG_NOSIGNAL)
 	}
 	var attached frame
-	if err = errors.Join(err, syscall.Close(pair[1])); err == nil {
+	if err = errors.Join(err, syscall.Close(theirs)); err == nil {
 		err = binary.Read(b.frames, binary.NativeEndian, &attached)
 	}
 	if err != nil {
@@ -118,13 +117,16 @@ func (s *Server) Connect(startup []byte) (*Backend, error) {
 
 // Run gives the backend a turn.
 func (b *Backend) Run(t Turn) (e Effects) {
+	if b.State == Exited { // Its descriptors may belong to another backend by now.
+		return e
+	}
 	if len(b.Input) > 0 {
 		n, _ := syscall.SendmsgN(b.socket, b.Input, nil, nil, syscall.MSG_DONTWAIT|syscall.MSG_NOSIGNAL) // the rest waits for the next turn
 		b.Input = b.Input[max(n, 0):]
 	}
 	var f frame
 	b.Inner = ""
-	for err := binary.Write(b.gate, binary.NativeEndian, t); err == nil; {
+	for err := b.gate.send(t); err == nil; {
 		if err = binary.Read(b.frames, binary.NativeEndian, &f); err != nil {
 			break
 		}
@@ -147,7 +149,7 @@ func (b *Backend) Run(t Turn) (e Effects) {
 		case 'B':
 			b.OnBarrier()
 			t.Signal = 0
-			err = binary.Write(b.gate, binary.NativeEndian, t)
+			err = b.gate.send(t)
 		default:
 			b.State, b.Deadline = f.state(), time.Duration(f.Value)
 			return e
@@ -181,6 +183,6 @@ func (b *Backend) CloseInput() { _ = syscall.Shutdown(b.socket, syscall.SHUT_WR)
 func (b *Backend) close() {
 	if b.State != Exited {
 		b.State, b.Deadline = Exited, Never
-		_ = errors.Join(b.gate.Close(), syscall.Close(b.socket))
+		_ = errors.Join(b.gate.close(), syscall.Close(b.socket))
 	}
 }

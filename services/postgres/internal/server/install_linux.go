@@ -1,7 +1,7 @@
 package server
 
 import (
-	_ "embed" // for the source of the gate
+	"embed" // for the source of the gate
 	"fmt"
 	"os"
 	"os/exec"
@@ -14,11 +14,18 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/sqlnode/host"
 )
 
-//go:embed gate/gate.c
-var gateSource string
+//go:embed gate
+var gateFiles embed.FS
 
-//go:embed gate/rewind.h
-var rewindSource string
+var localInclude = regexp.MustCompile(`(?m)^#include "(.+)"$`)
+
+// gateSource returns a file of the gate, with the text of the files that it includes.
+func gateSource(name string) string {
+	text, _ := gateFiles.ReadFile("gate/" + name) // The compiler reports what is missing.
+	return localInclude.ReplaceAllStringFunc(string(text), func(line string) string {
+		return gateSource(localInclude.FindStringSubmatch(line)[1])
+	})
+}
 
 // oldestMajor is the first release of PostgreSQL that has the symbols that the gate needs.
 const oldestMajor = 14
@@ -56,7 +63,7 @@ func Find(bin, locale string) (*Installation, error) {
 	if in.major = local.Major(in.Version); in.major < oldestMajor {
 		return nil, host.NotInstalled(fmt.Sprintf("%s has %s, which is too old; %s", bin, banner, local.InstallPostgres))
 	}
-	return in, in.load(fmt.Sprint(bin, banner, locale, gateSource, rewindSource, initdbFlags))
+	return in, in.load(fmt.Sprint(bin, banner, locale, gateSource("gate.c"), initdbFlags))
 }
 
 var versionPattern = regexp.MustCompile(`\d+(\.\d+)*`)
@@ -78,8 +85,7 @@ func (in *Installation) load(key string) error {
 
 // build fills a directory of the cache.
 func (in *Installation) build(dir string) error {
-	source := strings.Replace(gateSource, `#include "rewind.h"`, rewindSource, 1)
-	if err := host.CompileLibrary(filepath.Join(dir, "gate.so"), source, local.InstallPostgres); err != nil {
+	if err := host.CompileLibrary(filepath.Join(dir, "gate.so"), gateSource("gate.c"), local.InstallPostgres); err != nil {
 		return err
 	}
 	empty, err := in.initdb()

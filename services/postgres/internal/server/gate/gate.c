@@ -11,6 +11,7 @@
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <errno.h>
+#include <malloc.h>
 #include <signal.h>
 #include <stdbool.h>
 #include <stdint.h>
@@ -28,8 +29,7 @@
 #include <time.h>
 #include <unistd.h>
 
-// REAL is the function that the gate's function of the same name hides.
-#define REAL(f) ({ static typeof(f) *p; if (!p) p = dlsym(RTLD_NEXT, #f); p; })
+#include "symbols.h"
 
 #define SECOND 1000000000LL
 #define NEVER INT64_MAX
@@ -72,15 +72,6 @@ static const char **client_query;
 static const char *(*wait_event_name)(uint32_t);
 static int *tcp_settings[4];
 
-static void *symbol(const char *name) {
-	void *address = dlsym(RTLD_DEFAULT, name);
-	if (!address) {
-		fprintf(stderr, "this build of PostgreSQL does not export %s\n", name);
-		_exit(2);
-	}
-	return address;
-}
-
 // Process IDs
 
 // The children of the postmaster are numbered in the order of their creation, so that SQL sees the
@@ -96,6 +87,20 @@ static _Atomic int living; // how many of them it has not yet waited for
 
 #include "rewind.h"
 
+// use_huge_pages lets the heap of a new process grow into huge pages. That saves half of a backend's page faults.
+static void use_huge_pages(void) {
+#ifdef __GLIBC__
+	enum { HUGE_PAGE = 2 << 20 };
+	mallopt(M_MMAP_THRESHOLD, 8 * HUGE_PAGE);
+	mallopt(M_TRIM_THRESHOLD, 8 * HUGE_PAGE);
+	static char *volatile padding;
+	if (!(padding = malloc(3 * HUGE_PAGE))) return;
+	size_t size = HUGE_PAGE - (uintptr_t)padding % HUGE_PAGE;
+	madvise(padding + size, 2 * HUGE_PAGE, MADV_HUGEPAGE);
+	padding = realloc(padding, size); // The next allocations begin where the padding ends.
+#endif
+}
+
 pid_t fork(void) {
 	if (own_pid) return REAL(fork)();
 	if (!real_pids) real_pids = map(NULL, MAX_PIDS * sizeof(pid_t), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
@@ -107,6 +112,7 @@ pid_t fork(void) {
 		if (background) close(LAUNCHER);
 		real_pids[number] = syscall(SYS_getpid);
 		own_pid = FIRST_PID + number;
+		use_huge_pages();
 	}
 	return pid;
 }
@@ -120,8 +126,9 @@ pid_t getpid(void) { return own_pid ? own_pid : syscall(SYS_getpid); }
 __attribute__((constructor)) static void launch(void) {
 	if (!getenv("GATE_LAUNCHER")) return;
 	unsetenv("GATE_LAUNCHER");
-	wait_event = symbol("my_wait_event_info");
-	wait_event_name = symbol("pgstat_get_wait_event");
+	look_up_all();
+	wait_event = SYMBOL("my_wait_event_info");
+	wait_event_name = SYMBOL("pgstat_get_wait_event");
 	for (char request; read(LAUNCHER, &request, 1) == 1;) {
 		if (request) continue; // it was for a server that has ended
 		pid_t server = REAL(fork)();
@@ -144,17 +151,42 @@ __attribute__((constructor)) static void launch(void) {
 static void leave(void) {
 	close(gate);
 	gate = -1;
-	((void (*)(int))symbol("proc_exit"))(0);
+	((void (*)(int))SYMBOL("proc_exit"))(0);
+}
+
+// The frames of a turn are sent together, because each write wakes up the simulation.
+static char frames[16384];
+static size_t frames_size;
+
+static void block_signals(sigset_t *old) {
+	sigset_t all;
+	sigfillset(&all);
+	sigdelset(&all, SIGQUIT);
+	sigprocmask(SIG_BLOCK, &all, old);
+}
+
+static void send_frames(void) {
+	for (size_t sent = 0; sent < frames_size;) {
+		ssize_t n = write(gate, frames + sent, frames_size - sent);
+		if (n < 0 && errno != EINTR) _exit(2);
+		if (n > 0) sent += n;
+	}
+	frames_size = 0;
+}
+
+static void add_to_frames(const char *data, size_t size) {
+	while (size > 0) {
+		if (frames_size == sizeof frames) send_frames();
+		size_t room = sizeof frames - frames_size, n = size < room ? size : room;
+		memcpy(frames + frames_size, data, n);
+		frames_size += n, data += n, size -= n;
+	}
 }
 
 static void say(int64_t kind, int64_t value, int64_t detail, const void *data, size_t size) {
 	int64_t head[3] = {kind, value, detail};
-	struct iovec parts[2] = {{head, sizeof head}, {(void *)data, size}};
-	sigset_t all, old;
-	sigfillset(&all);
-	sigprocmask(SIG_BLOCK, &all, &old); // a handler could cut the frame short
-	if (writev(gate, parts, 2) != (ssize_t)(sizeof head + size)) _exit(2);
-	sigprocmask(SIG_SETMASK, &old, NULL);
+	add_to_frames((const char *)head, sizeof head);
+	add_to_frames(data, size);
 }
 
 // report_tcp_settings sends the values that the server has parsed, from whatever source.
@@ -169,12 +201,11 @@ static void report_tcp_settings(void) {
 
 // yield ends the turn and waits for the next one. Signal handlers run only during a turn.
 static void yield(int64_t kind, int64_t value, int64_t detail) {
-	sigset_t all, old;
-	sigfillset(&all);
-	sigdelset(&all, SIGQUIT);
-	sigprocmask(SIG_BLOCK, &all, &old);
+	sigset_t old;
+	block_signals(&old);
 	if (kind != ATTACHED) report_tcp_settings();
 	say(kind, value, detail, NULL, 0);
+	send_frames();
 	bool is_over = recvfrom(gate, &turn, sizeof turn, MSG_WAITALL, NULL, NULL) != sizeof turn;
 	sigprocmask(SIG_SETMASK, &old, NULL);
 	if (is_over) leave();
@@ -222,7 +253,7 @@ static void on_transaction(int event, void *unused) {
 }
 
 int RAND_bytes(unsigned char *bytes, int size) {
-	if (!simulated) return REAL(RAND_bytes)(bytes, size);
+	if (!simulated) return syscall(SYS_getrandom, bytes, size, 0) == size;
 	for (int i = 0; i < size; i++) { // SplitMix64
 		uint64_t z = random_state += 0x9e3779b97f4a7c15;
 		z = (z ^ z >> 30) * 0xbf58476d1ce4e5b9;
@@ -231,6 +262,10 @@ int RAND_bytes(unsigned char *bytes, int size) {
 	}
 	return 1;
 }
+
+// The gate replaces OpenSSL's generator, so a new backend need not seed that generator.
+int RAND_poll(void) { return 1; }
+int RAND_status(void) { return 1; }
 
 // The extension uuid-ossp takes its UUIDs from libuuid, which reads the machine's entropy and clock.
 void uuid_generate_random(unsigned char uuid[16]) {
@@ -268,10 +303,10 @@ static void await_last_timestamp(void) {
 static void replace_clock_timestamp(void) {
 	enum { CLOCK_TIMESTAMP = 2649 }; // its OID
 	struct { uint32_t oid; int16_t arguments; bool strict, is_set; const char *name; void *function; } *builtins;
-	builtins = symbol("fmgr_builtins");
-	void **function = &builtins[((uint16_t *)symbol("fmgr_builtin_oid_index"))[CLOCK_TIMESTAMP]].function;
+	builtins = SYMBOL("fmgr_builtins");
+	void **function = &builtins[((uint16_t *)SYMBOL("fmgr_builtin_oid_index"))[CLOCK_TIMESTAMP]].function;
 	void *page = (void *)((uintptr_t)function & -sysconf(_SC_PAGESIZE));
-	if (*function == symbol("clock_timestamp") && mprotect(page, 1, PROT_READ | PROT_WRITE) == 0) *function = advancing_timestamp;
+	if (*function == SYMBOL("clock_timestamp") && mprotect(page, 1, PROT_READ | PROT_WRITE) == 0) *function = advancing_timestamp;
 }
 
 // simulate replaces what the backend has taken from the machine before its first message.
@@ -279,29 +314,31 @@ static void simulate(uint64_t seed) {
 	simulated = true;
 	random_state = seed;
 	srandom(seed);
-	void *generator = dlsym(RTLD_DEFAULT, "pg_global_prng_state"); // since PostgreSQL 15
+	void *generator = OPTIONAL_SYMBOL("pg_global_prng_state"); // since PostgreSQL 15
 	if (generator) RAND_bytes(generator, 16);
-	*(int64_t *)symbol("MyStartTime") = turn.wall / SECOND;
-	*(int64_t *)symbol("MyStartTimestamp") = (turn.wall - POSTGRES_EPOCH) / 1000;
-	*(int64_t *)symbol("PgStartTime") = *(int64_t *)symbol("PgReloadTime") = (turn.wall - turn.monotonic - POSTGRES_EPOCH) / 1000;
+	*(int64_t *)SYMBOL("MyStartTime") = turn.wall / SECOND;
+	*(int64_t *)SYMBOL("MyStartTimestamp") = (turn.wall - POSTGRES_EPOCH) / 1000;
+	*(int64_t *)SYMBOL("PgStartTime") = *(int64_t *)SYMBOL("PgReloadTime") = (turn.wall - turn.monotonic - POSTGRES_EPOCH) / 1000;
 }
 
 static void attach(int socket) {
 	setitimer(ITIMER_REAL, &(struct itimerval){0}, NULL); // the timeout for authentication
-	const char *names[4] = {"tcp_keepalives_idle", "tcp_keepalives_interval", "tcp_keepalives_count", "tcp_user_timeout"};
-	for (int i = 0; i < 4; i++) tcp_settings[i] = symbol(names[i]);
-	interrupt_pending = symbol("InterruptPending");
-	process_interrupts = symbol("ProcessInterrupts");
-	transaction_id = symbol("GetTopTransactionIdIfAny");
-	void (**hook)(void *, int) = symbol("ExecutorStart_hook");
-	start_executor = *hook ? *hook : symbol("standard_ExecutorStart");
+	tcp_settings[0] = SYMBOL("tcp_keepalives_idle");
+	tcp_settings[1] = SYMBOL("tcp_keepalives_interval");
+	tcp_settings[2] = SYMBOL("tcp_keepalives_count");
+	tcp_settings[3] = SYMBOL("tcp_user_timeout");
+	interrupt_pending = SYMBOL("InterruptPending");
+	process_interrupts = SYMBOL("ProcessInterrupts");
+	transaction_id = SYMBOL("GetTopTransactionIdIfAny");
+	void (**hook)(void *, int) = SYMBOL("ExecutorStart_hook");
+	start_executor = *hook ? *hook : SYMBOL("standard_ExecutorStart");
 	*hook = on_statement;
-	void (**run_hook)(void *, int, uint64_t, bool) = symbol("ExecutorRun_hook");
-	run_executor = *run_hook ? *run_hook : symbol("standard_ExecutorRun");
+	void (**run_hook)(void *, int, uint64_t, bool) = SYMBOL("ExecutorRun_hook");
+	run_executor = *run_hook ? *run_hook : SYMBOL("standard_ExecutorRun");
 	*run_hook = on_run;
-	in_foreign_key_check = symbol("InNoForceRLSOperation");
-	client_query = symbol("debug_query_string");
-	void (*register_callback)(void (*)(int, void *), void *) = symbol("RegisterXactCallback");
+	in_foreign_key_check = SYMBOL("InNoForceRLSOperation");
+	client_query = SYMBOL("debug_query_string");
+	void (*register_callback)(void (*)(int, void *), void *) = SYMBOL("RegisterXactCallback");
 	register_callback(on_transaction, NULL);
 	gate = socket;
 	yield(ATTACHED, own_pid, 0);
@@ -408,7 +445,8 @@ int kill(pid_t pid, int signal) {
 
 // The exit handlers of the server's libraries only free memory, which makes the kernel copy those pages first.
 void exit(int code) {
-	if (!own_pid || !*(bool *)symbol("proc_exit_inprogress")) REAL(exit)(code);
+	if (gate >= 0) send_frames();
+	if (!own_pid || !*(bool *)SYMBOL("proc_exit_inprogress")) REAL(exit)(code);
 	fflush(NULL);
 	_exit(code);
 }
