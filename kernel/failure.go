@@ -62,7 +62,7 @@ type Breach struct {
 	Former, Plain *Failure
 	// Aliases has further wordings that a pin may store.
 	Aliases []*Failure
-	// Stored has Fields and Outage with the names of steps that older accepted entries store.
+	// Stored has Fields and Outage as older accepted entries store them.
 	// It may be nil.
 	Stored *Breach
 }

@@ -40,14 +40,15 @@ func (c Cause) Covers(other Cause) bool {
 	return agree(c.Fields, other.Fields) && (c.hasPromise(other.Promise) || c.isAlwaysWrong())
 }
 
-// IsBroadFor reports whether an entry that covers a failure would also cover the opposite harm, or
-// another error of the program.
+// IsBroadFor reports whether an entry that covers a failure would also cover the opposite harm,
+// other fields, or another error of the program.
 func (c Cause) IsBroadFor(failure Cause) bool {
 	if c.Root != "" || len(c.Unsynced) > 0 {
 		return false
 	}
 	hasOpposite := func(d kernel.Deviation) bool { return d.How != Changed && c.leavesOpen(d) }
-	return c.Error == "" && failure.Error != "" || slices.ContainsFunc(failure.Deviations, hasOpposite)
+	lacksFields := c.IsOfFields() && len(c.Fields) == 0 && len(failure.Deviations) > 0
+	return lacksFields || c.Error == "" && failure.Error != "" || slices.ContainsFunc(failure.Deviations, hasOpposite)
 }
 
 // With returns a cause that also covers another failure of its finding.

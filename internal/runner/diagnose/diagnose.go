@@ -172,7 +172,7 @@ func Symptoms(x *run.Result) finding.Cause {
 	return c
 }
 
-// storedCause returns the cause with the names that older entries have for steps with equal requests.
+// storedCause returns the cause as older entries have it, such as with their names for steps with equal requests.
 func (f *Failed) storedCause() finding.Cause {
 	c := f.Cause
 	if b := failure.KeyOf(f.Result.Failure).Breach; b != nil && b.Stored != nil {

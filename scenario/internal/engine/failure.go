@@ -41,7 +41,7 @@ func (s *Scenario) failureOf(f *judge.Failure) kernel.Failure {
 	facts := &kernel.Facts{Breach: breach}
 	// The accepted failures of earlier releases have the first wrong field for these promises.
 	hasReason := f.Promise == judge.AreSerial || f.Promise == judge.IsWhole || f.Promise == judge.CanBeRepeated
-	if hasReason && len(f.Fields) > 0 {
+	if hasReason && len(f.Fields) > 0 && !f.HadNoFields {
 		facts.Reason = f.FormerField()
 	}
 	node := cmp.Or(f.Node, customerNode)
@@ -60,7 +60,10 @@ func (s *Scenario) addOtherWords(breach *kernel.Breach, f *judge.Failure) {
 	breach.Aliases = []*kernel.Failure{s.reworded(f, stored), s.reworded(f, numbered)}
 
 	names := s.renamer(stored)
-	breach.Stored = &kernel.Breach{Outage: names.Replace(breach.Outage)}
+	if breach.Stored = new(kernel.Breach); f.HadNoFields {
+		return
+	}
+	breach.Stored.Outage = names.Replace(breach.Outage)
 	for _, field := range breach.Fields {
 		breach.Stored.Fields = append(breach.Stored.Fields, names.Replace(field))
 	}

@@ -130,12 +130,11 @@ func (j *judge) likeNeitherOrder(got *Reading) *Failure {
 		details = comparedWith("one step after the other", inOrder)
 	}
 	details += adviceOnEvents(got, nearest)
-	f := j.blameRace("end like neither of their orders"+listAnswers(race)+details).about(got, nearest)
-	shown := new(Failure).about(got, nearest)
-	if len(nearest) == 0 {
-		shown.about(got, slices.Concat(inOrder, reversed))
+	f := j.blameRace("end like neither of their orders" + listAnswers(race) + details)
+	if f.HadNoFields = len(nearest) == 0; f.HadNoFields {
+		nearest = slices.Concat(inOrder, reversed)
 	}
-	return f.headed("%s leave %s", f.Subject, shown.wrongState())
+	return f.about(got, nearest).leaving("leave")
 }
 
 func (j *judge) notIdempotentInRace(got *Reading, step *Op) *Failure {

@@ -65,6 +65,9 @@ type Failure struct {
 	// Deviations says how the fields are wrong. It lacks the fields that were not compared.
 	Deviations []kernel.Deviation
 
+	// HadNoFields says that the entries of earlier releases list no fields for this failure.
+	HadNoFields bool
+
 	formerField string
 }
 

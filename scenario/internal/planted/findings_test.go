@@ -209,3 +209,45 @@ func accepting(t *testing.T, entry, form string, variables ...string) *exec.Cmd 
 	cmd.Env = append(cmd.Env, variables...)
 	return cmd
 }
+
+// The close writes back the bids that it has read. A bid that it drops ends like a bid that was refused.
+func TestEntryOfASuccessWithoutEffectHasItsFields(t *testing.T) {
+	auction := service{
+		routes: func(a *app) {
+			bids, isClosed := 0, false
+			a.HandleFunc("POST /bid", func(w http.ResponseWriter, _ *http.Request) {
+				a.Lock()
+				defer a.Unlock()
+				if isClosed {
+					w.WriteHeader(http.StatusGone)
+					return
+				}
+				bids++
+			})
+			a.HandleFunc("POST /close", func(http.ResponseWriter, *http.Request) {
+				var seen int
+				a.locked(func() { seen = bids })
+				a.locked(func() { bids, isClosed = seen, true })
+			})
+			a.show("GET /", func() any { return object{"bids": bids, "closed": isClosed} })
+		},
+		steps: func(_ *scenario.Scenario, api *scenario.API) {
+			api.Step("POST /bid", "")
+			api.Step("POST /close", "")
+			api.Read("GET /")
+		},
+	}
+	if auction.searchesHere(t) {
+		return
+	}
+	const race = `trigger: race | promise "are serial" | steps "POST /close"`
+	for entry, want := range map[string]string{
+		race + ` | too-low "bids in GET /"`:  `(?m)^PASS`,
+		race + ` | too-high "bids in GET /"`: `1 (new )?finding in`,
+		race:                                 `(?ms)broad.*^PASS`, // An earlier release has written this entry.
+	} {
+		if output, _ := accepting(t, entry, "bug", "FAULTLINE_SITES=all").CombinedOutput(); !regexp.MustCompile(want).Match(output) {
+			t.Errorf("with the entry %s the test must print %q:\n%s", entry, want, output)
+		}
+	}
+}
