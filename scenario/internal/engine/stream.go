@@ -42,6 +42,7 @@ func (s *Scenario) Stream(name string, f StreamFunc) *Stream {
 	}
 	return s.addStream(action{name: name, place: place}, func(conn *connection) *answer {
 		emit := func(value any) {
+			_, conn.hasProtobuf = value.(interface{ ProtoMessage() })
 			if got := answerOf(value, nil); got.mistake != "" {
 				conn.giveUp(got.mistake)
 			} else if conn.count(len(got.Body)) {

@@ -26,6 +26,8 @@ type connection struct {
 	sockets []socket // the client has dialed them during the handshake
 	lastID  string   // of a server-sent event
 
+	hasProtobuf bool // its events are such messages
+
 	began  time.Time
 	isOpen bool          // the server has accepted it
 	opened chan struct{} // is closed then

@@ -18,6 +18,7 @@ type streamModel struct {
 	heartbeats   []feed.Pattern
 	repeatsState bool // it sends the state periodically, so only its last event says something
 	ownsSockets  bool // no other request uses its connection
+	queuedByGRPC int  // the most events that the server's library queues; 0 for other protocols
 }
 
 func (m *streamModel) isHeartbeat(e feed.Event) bool {
@@ -45,6 +46,7 @@ type listening struct {
 	ofSteps     []feed.Event
 	recurring   []feed.Pattern
 	ownsSockets bool
+	hasProtobuf bool
 	mistake     string
 }
 
@@ -62,6 +64,9 @@ func streamModelOf(early, late listening) streamModel {
 		case !m.isHeartbeat(p.Example):
 			m.heartbeats = append(m.heartbeats, p)
 		}
+	}
+	if late.hasProtobuf {
+		m.queuedByGRPC = feed.QueuedByGRPC(late.ofSteps)
 	}
 	return m
 }
@@ -83,6 +88,7 @@ func (l *learner) listen(step int, later []int) (heard listening) {
 		inSimulator(func() {
 			heard.ofSteps, heard.recurring = events[greetings:rest], feed.Recurring(events[rest:], times[rest:], c.system.now()-began)
 		})
+		heard.hasProtobuf = conn.hasProtobuf
 		conn.close()
 		time.Sleep(l.settle)
 		isOpen := func(s socket) bool { return !s.IsClosed() }

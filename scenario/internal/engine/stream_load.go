@@ -27,11 +27,11 @@ func trialOfStream(m *model, s *Stream, what string) *trial {
 }
 
 // publish repeats each of those steps, before a later step can delete its topic. It stops when
-// send reports false.
-func (a attempt) publish(p *player, send func(step int) (goesOn bool)) {
+// send reports false. A large attempt first fills a library's queue of some length.
+func (a attempt) publish(p *player, inLibrary int, send func(step int) (goesOn bool)) {
 	times := someRepeats
 	if a.isLarge {
-		times = longestQueue
+		times = inLibrary + longestQueue
 	}
 	for _, step := range a.publishers {
 		for n := 0; n == 0 || n < times && (p.model.causesEvents(step) || len(a.publishers) == 1); n++ {
@@ -68,7 +68,7 @@ func comeAndGo(p *player, a attempt) {
 		return
 	}
 	hasFailed := false
-	a.publish(p, func(step int) bool {
+	a.publish(p, 0, func(step int) bool {
 		hasFailed = p.send(step).ShowsOutage()
 		return !hasFailed
 	})
@@ -85,10 +85,11 @@ func stalledSubscribers(m *model) (trials []*trial) {
 	return trials
 }
 
-// runsOfStall has a further run with a second subscriber. The other runs have none, because some
+// runsOfStall has further runs with a second subscriber. The other runs have none, because some
 // services end a client's first connection when it opens a second connection.
 func runsOfStall(r *runner, t *trial) []plannedRun {
-	return append(smallAndLarge(r, t), attempt{trial: t, leader: 1}.plan(true))
+	runs := append(smallAndLarge(r, t), attempt{trial: t, leader: 1}.plan(true))
+	return append(runs, attempt{trial: t, leader: 1, isLarge: true}.plan(false))
 }
 
 // noticeableDelay tells a request that waits for something from the jitter of the network.
@@ -111,7 +112,7 @@ func stallSubscriber(p *player, a attempt) {
 	p.announce("stops reading " + s.name + ", whose buffers are full")
 	release := p.system.clog(stalled.sockets)
 	victim := -1
-	a.publish(p, func(step int) bool {
+	a.publish(p, s.known().queuedByGRPC, func(step int) bool {
 		if p.isDelayed(step, stall) {
 			victim = step
 		}

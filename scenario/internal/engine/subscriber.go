@@ -72,7 +72,10 @@ func (s *Stream) stay(conn *connection) {
 	go func() {
 		for pause := moment; ; pause = min(2*pause, longestWait/8) {
 			<-conn.ended
-			if s.mistake = cmp.Or(s.mistake, conn.mistake); s.current != conn || s.mistake != "" {
+			if s.current != conn { // A stalled subscriber may get any amount of data.
+				return
+			}
+			if s.mistake = cmp.Or(s.mistake, conn.mistake); s.mistake != "" {
 				return
 			}
 			if s.isInterrupted = true; conn.isOpen && time.Since(conn.began) > handshakeTime {

@@ -133,7 +133,11 @@ func (t *trial) attempts() []attempt {
 	if t.contest != nil {
 		all = append(all, t.contest.attempts()...)
 	}
-	return append(all, attempt{trial: t, isLong: true}, attempt{trial: t, leader: 1, isLong: true})
+	all = append(all, attempt{trial: t, isLong: true}, attempt{trial: t, leader: 1, isLong: true})
+	if t.publishers != nil {
+		all = append(all, attempt{trial: t, leader: 1, isLarge: true})
+	}
+	return all
 }
 
 // held returns the step that is held up, or else the steps of the race.
@@ -150,7 +154,7 @@ func (a attempt) held() (steps []int) {
 func (a attempt) choice() kernel.Choice {
 	c := kernel.Choice{Point: choice.Trial, Of: kernel.KeyOf(fmt.Sprint(a.key, a.leader, a.atOnce)), Value: 1}
 	if a.isLarge {
-		c.Of = kernel.KeyOf(fmt.Sprint(a.key, " large"))
+		c.Of = kernel.KeyOf(fmt.Sprint(a.key, " large")) + uint64(a.leader)
 	}
 	if a.isLong {
 		c.Of = kernel.KeyOf(fmt.Sprint(a.key, a.leader, " long"))

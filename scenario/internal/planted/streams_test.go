@@ -2,8 +2,11 @@ package planted
 
 import (
 	"fmt"
+	"io"
+	"net"
 	"net/http"
 	"runtime"
+	"sync"
 	"testing"
 	"time"
 
@@ -148,7 +151,7 @@ func TestSubscriberLeavesAGoroutine(t *testing.T) {
 }
 
 func TestStepMeetsASubscriberThatLeaves(t *testing.T) {
-	tickerWith(closesQueueEarly, `send on closed channel`).expectBug(t)
+	tickerWith(closesQueueEarly, `send on closed channel(?s:.*)leaves GET /events`).expectBug(t)
 }
 
 func TestStreamBlocksAShutdown(t *testing.T) {
@@ -191,4 +194,32 @@ func TestMergedEventsNeedOneLine(t *testing.T) {
 		},
 		bug: `mark the stream as Merged`,
 	}.check(t)
+}
+
+// One goroutine writes to all subscribers. No step waits for it, so only a second subscriber notices.
+func TestStalledSubscriberBlocksAnother(t *testing.T) {
+	s := tickerWith(noFlaw, `another subscriber has waited`)
+	s.routes = func(a *app) {
+		var subscribers sync.Map
+		count, changes := 0, make(chan int, 2000)
+		go func() {
+			for latest := range changes {
+				for w := range subscribers.Range {
+					_, _ = fmt.Fprintf(w.(net.Conn), "{\"count\": %d}\n", latest)
+				}
+			}
+		}()
+		a.change("POST /", func() { count++; changes <- count })
+		a.show("GET /", func() any { return object{"count": count} })
+		a.HandleFunc("GET /events", func(w http.ResponseWriter, _ *http.Request) {
+			conn, _, err := http.NewResponseController(w).Hijack()
+			must(err)
+			_, _ = io.WriteString(conn, "HTTP/1.0 200 OK\r\n\r\n")
+			subscribers.Store(conn, true)
+			_, _ = io.Copy(io.Discard, conn)
+			subscribers.Delete(conn)
+			_ = conn.Close()
+		})
+	}
+	s.expectBug(t)
 }

@@ -157,7 +157,7 @@ func (rd *reader) readRecord(r *kernel.Record) {
 	case r.Kind == "smtp/message":
 		rd.traffic.readMail(r)
 	case r.Kind == "op/act":
-		rd.add(r, artifact.StepAction, required, predicate(r))
+		rd.clients.readAct(r)
 	case r.Kind == "op/look":
 		rd.clients.readLook(r)
 	case module == "op":

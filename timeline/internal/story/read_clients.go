@@ -59,6 +59,21 @@ func (rd *clientReader) readOperation(r *kernel.Record) {
 	}
 }
 
+// readAct adds something that a client does without a request. As a side of a race, the act has an
+// operation too. The act then gives that operation its words, and the operation has no result.
+func (rd *clientReader) readAct(r *kernel.Record) {
+	n := rd.node(r.Node)
+	last := len(n.calls) - 1
+	if last < 0 || n.calls[last].Event != r.Event {
+		rd.add(r, artifact.StepAction, required, predicate(r))
+		return
+	}
+	c := n.calls[last]
+	c.Text, c.role = predicate(r), required
+	c.flow.answered, c.flow.returned = true, artifact.Duration(r.Time)
+	n.calls = n.calls[:last]
+}
+
 // finishCall adds the result of an operation, to its response if that has just arrived.
 func (rd *clientReader) finishCall(r *kernel.Record, c *call) {
 	output := ""

@@ -67,12 +67,15 @@ func (rd *processReader) readProcess(r *kernel.Record) {
 	}
 }
 
-// exit adds the end of a program. A client or a test that ends in good order is no news.
+// probeNode runs the readiness probes.
+const probeNode = "readiness"
+
+// exit adds the end of a program. A client, a probe or a test that ends in good order is no news.
 func (rd *processReader) exit(r *kernel.Record, tell func(artifact.StepKind) *entry) {
 	n, failed := rd.node(r.Node), phrase.Number(r, "code") != 0
 	f := rd.a.Report.Failure
 	endsTest := rd.a.Report.Run.Nodes == 1 && (!failed || f != nil && r.Time == kernel.Time(f.Time))
-	if n.exited, n.succeeded = true, !failed; !n.signaled && (endsTest || !failed && (n.client || rd.now.flow.served)) {
+	if n.exited, n.succeeded = true, !failed; !n.signaled && (endsTest || !failed && (n.client || r.Node == probeNode || rd.now.flow.served)) {
 		return
 	}
 	if n.signaled && !failed {

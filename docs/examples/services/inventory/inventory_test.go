@@ -36,6 +36,37 @@ func TestInventory(t *testing.T) {
 	})
 }
 
+// TestWatch passes. With WAITS=1, a watcher that stops reading blocks all changes, and the test fails.
+func TestWatch(t *testing.T) {
+	waits := os.Getenv("WAITS") != ""
+	scenario.Run(t, faultline.Options{Seeds: 20}, func(w *faultline.World, s *scenario.Scenario) {
+		w.GoServer("inventory", func(*faultline.Node) { serve(&server{onConflict: codes.Aborted, waitsForWatchers: waits}) })
+		w.Faults(nil)
+
+		s.Stream("watch", watch)
+		s.Step("deliver", adjust(3))
+	})
+}
+
+func watch(c *scenario.Call, emit func(any)) error {
+	conn, err := dial()
+	if err != nil {
+		return err
+	}
+	defer func() { _ = conn.Close() }()
+	stream, err := inventorypb.NewInventoryClient(conn).Watch(c.Context, &inventorypb.Item{Name: "tea"})
+	if err != nil {
+		return err
+	}
+	for {
+		item, err := stream.Recv()
+		if err != nil {
+			return err
+		}
+		emit(item)
+	}
+}
+
 func adjust(count int64) scenario.Func {
 	return call(func(c *scenario.Call, client inventorypb.InventoryClient) (any, error) {
 		return client.Adjust(c.Context, &inventorypb.Item{Name: "tea", Count: count})
@@ -45,7 +76,7 @@ func adjust(count int64) scenario.Func {
 // call gives a step or a read its own connection.
 func call(f func(*scenario.Call, inventorypb.InventoryClient) (any, error)) scenario.Func {
 	return func(c *scenario.Call) (any, error) {
-		conn, err := grpc.NewClient("passthrough:///inventory:9000", grpc.WithTransportCredentials(insecure.NewCredentials()))
+		conn, err := dial()
 		if err != nil {
 			return nil, err
 		}
@@ -54,7 +85,12 @@ func call(f func(*scenario.Call, inventorypb.InventoryClient) (any, error)) scen
 	}
 }
 
+func dial() (*grpc.ClientConn, error) {
+	return grpc.NewClient("passthrough:///inventory:9000", grpc.WithTransportCredentials(insecure.NewCredentials()))
+}
+
 func serve(inventory *server) {
+	inventory.watchers = map[chan *inventorypb.Item]bool{}
 	listener, err := net.Listen("tcp", ":9000")
 	if err != nil {
 		log.Fatal(err)
@@ -65,16 +101,26 @@ func serve(inventory *server) {
 }
 
 func TestFindsInternalError(t *testing.T) {
+	expectFailure(t, "TestInventory", "RACY=1", "at once; one gets", "code = Internal")
+}
+
+func TestFindsStalledWatcher(t *testing.T) {
+	expectFailure(t, "TestWatch", "WAITS=1", "watch blocks other clients")
+}
+
+// expectFailure runs a test in a process of its own, with the variable that plants a bug.
+func expectFailure(t *testing.T, test, variable string, wanted ...string) {
+	t.Helper()
 	faultline.ContinueSimulated(t)
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
-	cmd := exec.Command(self, "-test.v", "-test.run=^TestInventory$")
+	cmd := exec.Command(self, "-test.v", "-test.run=^"+test+"$")
 	cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "FAULTLINE_") })
-	cmd.Env = append(cmd.Env, "RACY=1", "FAULTLINE_SHRINK=off", "FAULTLINE_ARTIFACTS=off", "FAULTLINE_PARALLEL=1")
+	cmd.Env = append(cmd.Env, variable, "FAULTLINE_SHRINK=off", "FAULTLINE_ARTIFACTS=off", "FAULTLINE_PARALLEL=1")
 	output, err := cmd.CombinedOutput()
-	for _, want := range []string{"at once; one gets", "code = Internal"} {
+	for _, want := range wanted {
 		if err == nil || !strings.Contains(string(output), want) {
 			t.Fatalf("the search has ended with the error %v, and must fail with %q:\n%s", err, want, output)
 		}

@@ -21,6 +21,8 @@ type InventoryClient interface {
 	Adjust(ctx context.Context, in *Item, opts ...grpc.CallOption) (*Item, error)
 	// Get returns the count of an item.
 	Get(ctx context.Context, in *Item, opts ...grpc.CallOption) (*Item, error)
+	// Watch sends each new count of an item. It ends if the client falls behind.
+	Watch(ctx context.Context, in *Item, opts ...grpc.CallOption) (Inventory_WatchClient, error)
 }
 
 type inventoryClient struct {
@@ -49,6 +51,38 @@ func (c *inventoryClient) Get(ctx context.Context, in *Item, opts ...grpc.CallOp
 	return out, nil
 }
 
+func (c *inventoryClient) Watch(ctx context.Context, in *Item, opts ...grpc.CallOption) (Inventory_WatchClient, error) {
+	stream, err := c.cc.NewStream(ctx, &_Inventory_serviceDesc.Streams[0], "/inventory.Inventory/Watch", opts...)
+	if err != nil {
+		return nil, err
+	}
+	x := &inventoryWatchClient{stream}
+	if err := x.ClientStream.SendMsg(in); err != nil {
+		return nil, err
+	}
+	if err := x.ClientStream.CloseSend(); err != nil {
+		return nil, err
+	}
+	return x, nil
+}
+
+type Inventory_WatchClient interface {
+	Recv() (*Item, error)
+	grpc.ClientStream
+}
+
+type inventoryWatchClient struct {
+	grpc.ClientStream
+}
+
+func (x *inventoryWatchClient) Recv() (*Item, error) {
+	m := new(Item)
+	if err := x.ClientStream.RecvMsg(m); err != nil {
+		return nil, err
+	}
+	return m, nil
+}
+
 // InventoryServer is the server API for Inventory service.
 // All implementations must embed UnimplementedInventoryServer
 // for forward compatibility
@@ -57,6 +91,8 @@ type InventoryServer interface {
 	Adjust(context.Context, *Item) (*Item, error)
 	// Get returns the count of an item.
 	Get(context.Context, *Item) (*Item, error)
+	// Watch sends each new count of an item. It ends if the client falls behind.
+	Watch(*Item, Inventory_WatchServer) error
 	mustEmbedUnimplementedInventoryServer()
 }
 
@@ -69,6 +105,9 @@ func (UnimplementedInventoryServer) Adjust(context.Context, *Item) (*Item, error
 }
 func (UnimplementedInventoryServer) Get(context.Context, *Item) (*Item, error) {
 	return nil, status.Errorf(codes.Unimplemented, "method Get not implemented")
+}
+func (UnimplementedInventoryServer) Watch(*Item, Inventory_WatchServer) error {
+	return status.Errorf(codes.Unimplemented, "method Watch not implemented")
 }
 func (UnimplementedInventoryServer) mustEmbedUnimplementedInventoryServer() {}
 
@@ -119,6 +158,27 @@ func _Inventory_Get_Handler(srv interface{}, ctx context.Context, dec func(inter
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Inventory_Watch_Handler(srv interface{}, stream grpc.ServerStream) error {
+	m := new(Item)
+	if err := stream.RecvMsg(m); err != nil {
+		return err
+	}
+	return srv.(InventoryServer).Watch(m, &inventoryWatchServer{stream})
+}
+
+type Inventory_WatchServer interface {
+	Send(*Item) error
+	grpc.ServerStream
+}
+
+type inventoryWatchServer struct {
+	grpc.ServerStream
+}
+
+func (x *inventoryWatchServer) Send(m *Item) error {
+	return x.ServerStream.SendMsg(m)
+}
+
 var _Inventory_serviceDesc = grpc.ServiceDesc{
 	ServiceName: "inventory.Inventory",
 	HandlerType: (*InventoryServer)(nil),
@@ -132,6 +192,12 @@ var _Inventory_serviceDesc = grpc.ServiceDesc{
 			Handler:    _Inventory_Get_Handler,
 		},
 	},
-	Streams:  []grpc.StreamDesc{},
+	Streams: []grpc.StreamDesc{
+		{
+			StreamName:    "Watch",
+			Handler:       _Inventory_Watch_Handler,
+			ServerStreams: true,
+		},
+	},
 	Metadata: "inventorypb/inventory.proto",
 }
