@@ -75,7 +75,7 @@ func answerOf(value any, err error) *answer {
 		}
 	}
 	if len(body) > largestAnswer {
-		return unusable("too large", "answers with more than 1 MiB; ask for less, or return a checksum from a Go function")
+		return unusable("too large", "responds with more than 1 MiB; ask for less, or return a checksum from a Go function")
 	}
 	rows, _ := value.([][]string)
 	return &answer{Answer: judge.Answer{Body: body}, rows: rows}

@@ -99,7 +99,7 @@ func (l *learner) checkShiftedRun(x *run.Result) error {
 		return nil
 	}
 	const why = "when the clock and the database's sequences start elsewhere; " +
-		"a fault can change a generated ID too, so take the ID from an answer with Step.Save"
+		"a fault can change a generated ID too, so take the ID from a response with Step.Save"
 	for i, got := range r.answers {
 		if !got.isAsListed {
 			return refusalError(&s.steps[i].action, got, why, x)

@@ -1,8 +1,11 @@
 package planted
 
 import (
+	"cmp"
 	"encoding/json"
+	"fmt"
 	"log"
+	"math/rand/v2"
 	"net/http"
 	"slices"
 	"sync"
@@ -86,6 +89,28 @@ func TestLastSeatBeforeThereIsRoom(t *testing.T) {
 			api.Read("GET /")
 		},
 		bug: `PUT /a and PUT /b at once`,
+	}.check(t)
+}
+
+// The loser of a race to create the only account gets the ID that it has generated in vain.
+func TestResponseHasAnUnstoredID(t *testing.T) {
+	service{
+		steps: postAndGet,
+		routes: func(a *app) {
+			stored := ""
+			a.HandleFunc("POST /", func(w http.ResponseWriter, _ *http.Request) {
+				var id string
+				a.locked(func() { id = cmp.Or(stored, fmt.Sprintf("%016x", rand.Uint64())) })
+				a.locked(func() {
+					if stored = cmp.Or(stored, id); !a.hasBug {
+						id = stored
+					}
+				})
+				_ = json.NewEncoder(w).Encode(object{"id": id})
+			})
+			a.show("GET /", func() any { return object{"id": stored} })
+		},
+		bug: `return an ID that was never stored`,
 	}.check(t)
 }
 
