@@ -62,8 +62,8 @@ func Similar(pin *fault.Schedule, duration, quiet time.Duration) iter.Seq2[*faul
 	}
 }
 
-// nearbyCalls is how many calls are tried for a fault whose line may have moved within its function.
-const nearbyCalls = 8
+// NearbyCalls is how many calls are tried for a fault whose line may have moved within its function.
+const NearbyCalls = 8
 
 var lineOffset = regexp.MustCompile(`\+\d+`)
 
@@ -73,7 +73,7 @@ func isAtSite(f fault.Fault) bool { return f.When.Site != "" }
 // from the pin. An edit can move a line, and can put another call in its place.
 func AtNearbyCalls(pin *fault.Schedule) iter.Seq2[*fault.Schedule, string] {
 	return func(yield func(*fault.Schedule, string) bool) {
-		for nth := 1; nth <= nearbyCalls && slices.ContainsFunc(pin.Faults, isAtSite); nth++ {
+		for nth := 1; nth <= NearbyCalls && slices.ContainsFunc(pin.Faults, isAtSite); nth++ {
 			if !yield(atNearbyCall(pin, nth), "at another call of the same function") {
 				return
 			}

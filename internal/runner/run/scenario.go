@@ -11,6 +11,9 @@ type Scenario struct {
 	// SharedWork has the work of the reference runs that the run relies on, by name. The first process that needs
 	// those runs makes them, and the search pays for each name once.
 	SharedWork map[string]time.Duration
+	// Suspicions names the failures that the run had before its full wait. One confirmation of such a failure stands
+	// for all later runs of its process.
+	Suspicions []string `json:",omitempty"`
 	// StartCPU is the CPU time in which this process has prepared for its first run. Only the watchdog reads it.
 	StartCPU time.Duration `json:",omitempty"`
 	// ReferenceRace is the first data race in any reference run of this process. It may be nil.

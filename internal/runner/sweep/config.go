@@ -62,6 +62,8 @@ type Scenario interface {
 	Near(pin *fault.Schedule) []pins.Nearby
 	// Share makes the scenario keep what it learns in a directory that all processes of the test use.
 	Share(dir string)
+	// HasConfirmed reports whether this process has confirmed one of [run.Scenario.Suspicions].
+	HasConfirmed(suspicion string) bool
 }
 
 // recipe returns how to run a job.

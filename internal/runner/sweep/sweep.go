@@ -47,7 +47,7 @@ type Sweep struct {
 	hasRepeats bool     // some failure has come up twice
 	stalePins  []string // pins that do not fit the setup any more, and why
 
-	passedNearby map[string]*verdict // has the runs near pins that have passed, by job.key
+	passedNearby passedRuns
 
 	// Each of these fields ends the sweep.
 	unavailable *run.SkipError // why the system cannot run on this machine
@@ -75,7 +75,7 @@ func New(t *testing.T, opt Options, set *env.Settings) (*Sweep, error) {
 		processors: runtime.GOMAXPROCS(0),
 	}
 	p, rn := &planner{c}, &runner{config: c}
-	s := &Sweep{config: c, runner: rn, explainer: c.newExplainer(), passedNearby: map[string]*verdict{}}
+	s := &Sweep{config: c, runner: rn, explainer: c.newExplainer(), passedNearby: passedRuns{}}
 	switch {
 	case opt.Seeds > 0:
 	case testing.Short():

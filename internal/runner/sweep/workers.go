@@ -41,7 +41,7 @@ type workers struct {
 	ahead     []callAhead           // in the order of the plan
 	displaced map[string]*pool.Call // the calls that were ahead when the plan changed its order, by their names
 	sharedDir string                // of a scenario; otherwise empty
-	passed    map[string]*verdict   // has the runs that pins have made already
+	passed    passedRuns            // has the runs that pins have made already
 
 	// A simulation uses one processor. With more, the Go runtime wakes threads for the garbage collector and
 	// for each run, and takes the processors of the other workers. So each worker limits GOMAXPROCS to its
@@ -88,9 +88,9 @@ func (c *config) width() int {
 
 // askWorkers returns a worker's verdict on the next run. It returns nil if this process has to make the run.
 func (d *driver) askWorkers(r *search.Run) *verdict {
-	if r.Kind == search.Race && d.sweep.passedNearby[r.Name.String()] != nil {
+	if v := d.sweep.passedNearby.verdictOn(r); v != nil {
 		d.summary.SharedRuns++
-		return d.sweep.passedNearby[r.Name.String()]
+		return v
 	}
 	if !d.mayRunElsewhere(r) {
 		return nil
@@ -111,7 +111,18 @@ func (d *driver) askWorkers(r *search.Run) *verdict {
 			d.opt.Scenario.Share(d.sweep.workers.sharedDir)
 		}
 	}
-	return d.sweep.workers.await(d.plan)
+	if v := d.sweep.workers.await(d.plan); v != nil && !d.mayJudgeOtherwise(v) {
+		return v
+	}
+	return nil
+}
+
+// mayJudgeOtherwise reports whether a verdict depends on which failures its process had confirmed.
+// Only the confirmations of the test's own process count, so the number of workers changes no verdict.
+func (d *driver) mayJudgeOtherwise(v *verdict) bool {
+	return slices.ContainsFunc(v.Outcome.Scenario.Suspicions, func(suspicion string) bool {
+		return v.Failure != "" || d.opt.Scenario.HasConfirmed(suspicion)
+	})
 }
 
 // mayRunElsewhere reports whether a worker may make a run.
@@ -160,7 +171,7 @@ func (w *workers) feed(plan *search.Plan) {
 // callFor sends a run to a worker, unless some worker has got it before.
 func (w *workers) callFor(r *search.Run, p *pool.Worker) callAhead {
 	name := r.Name.String()
-	if r.Kind == search.Race && w.passed[name] != nil {
+	if w.passed.has(r) {
 		return callAhead{name: name} // the driver never waits for it
 	}
 	if call := w.displaced[name]; call != nil {

@@ -73,6 +73,7 @@ func (r *runner) checkPatiently(c run.Config) *run.Result {
 	if suspected == "" || !r.player.system.hasCutWait {
 		return x
 	}
+	r.suspicions = append(r.suspicions, suspected)
 	if work, isConfirmed := r.confirmed[suspected]; isConfirmed {
 		x.Scenario.SharedWork[suspected] = work
 		return x
@@ -89,6 +90,12 @@ func (r *runner) checkPatiently(c run.Config) *run.Result {
 		patient.System.ProgramWork += x.Work()
 	}
 	return patient
+}
+
+// HasConfirmed implements [bridge.Scenario].
+func (r *runner) HasConfirmed(suspicion string) bool {
+	_, isConfirmed := r.confirmed[suspicion]
+	return isConfirmed
 }
 
 // brokenPromise identifies the failure of the last run. It returns "" if no judge has failed that run.

@@ -73,7 +73,8 @@ type runner struct {
 	mode
 	isDone bool // the client has finished
 
-	skipsRestart bool // see run.Config.SkipsRestart
+	suspicions   []string // see run.Scenario.Suspicions
+	skipsRestart bool     // see run.Config.SkipsRestart
 }
 
 // variation tells one reference run from another.
@@ -106,12 +107,13 @@ func (r *runner) Strategy(baseSeed uint64) search.Races {
 func (r *runner) Wrap(execute run.Executor) run.Executor {
 	r.execute = execute
 	return func(c run.Config, deadline time.Time) *run.Result {
-		r.deadline = deadline
+		r.deadline, r.suspicions = deadline, nil
 		startCPU := r.start()
 		x := r.dispatch(c)
 		r.model.nameTrial(x)
 		r.offerStalls(x)
 		x.Scenario.StartCPU, x.Scenario.ReferenceRace = startCPU, r.referenceRace
+		x.Scenario.Suspicions = r.suspicions
 		return x
 	}
 }

@@ -1,6 +1,8 @@
 package planted
 
 import (
+	"errors"
+	"fmt"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -50,5 +52,55 @@ func TestRecheckTellsAFixFromAnEdit(t *testing.T) {
 		if (err != nil) != (form == "bug") || !regexp.MustCompile(want).Match(output) {
 			t.Errorf("the form %q has ended with the error %v, and must print %q:\n%s", form, err, want, output)
 		}
+	}
+}
+
+// The pin of a fixed bug tries its fault at today's calls. The search of call sites has the same runs.
+func TestSearchSharesTheRunsOfAPin(t *testing.T) {
+	setups := 0
+	twoWrites := service{
+		faults: kills,
+		routes: func(a *app) {
+			a.change("POST /", func() {
+				count := load[int]()
+				interim := count
+				if a.hasBug {
+					interim = -5
+				}
+				save(interim)
+				save(count + 1)
+			})
+			a.show("GET /", func() any { return object{"count": load[int]()} })
+		},
+		steps: func(s *scenario.Scenario, api *scenario.API) {
+			setups++
+			postAndGet(s, api)
+		},
+	}
+	if twoWrites.searchesHere(t) {
+		t.Logf("%d setups", setups)
+		return
+	}
+	artifacts := t.TempDir()
+	expect(t, "bug", "partial write", "FAULTLINE_ARTIFACTS="+artifacts, "FAULTLINE_SHRINK=")
+	shrunk, _ := filepath.Glob(filepath.Join(artifacts, "*", "*", "*", "schedule.min.json"))
+	if len(shrunk) == 0 {
+		t.Fatal("the search has left no schedule")
+	}
+	simulations := func(pins ...string) (n int) {
+		cmd := accepting(t, "", "fixed", "FAULTLINE_SITES=all")
+		dir := filepath.Join(cmd.Dir, "testdata", "faultline", t.Name())
+		for _, pin := range pins {
+			must(errors.Join(os.MkdirAll(dir, 0o700), os.Rename(pin, filepath.Join(dir, "half.json"))))
+		}
+		output, err := cmd.CombinedOutput()
+		if _, _ = fmt.Sscan(string(regexp.MustCompile(`\d+ setups`).Find(output)), &n); err != nil {
+			t.Fatalf("the fixed form fails:\n%s", output)
+		}
+		return n
+	}
+	const replays = 2 // The second replay shows whether the pin still applies as recorded.
+	if withoutPin, withPin := simulations(), simulations(shrunk[0]); withPin != withoutPin+replays {
+		t.Errorf("the test makes %d simulations without the pin, and %d with it; want %d more", withoutPin, withPin, replays)
 	}
 }
