@@ -44,8 +44,8 @@ type handler struct {
 const (
 	resetWork    = 5 * time.Millisecond
 	databaseWork = 30 * time.Millisecond // of creating one, or of dropping one, after which the server must start anew
-	connectWork  = 5 * time.Millisecond
-	turnWork     = 300 * time.Microsecond
+	connectWork  = 4 * time.Millisecond
+	turnWork     = 240 * time.Microsecond
 )
 
 // on returns the handler for an incarnation of the node.

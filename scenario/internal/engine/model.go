@@ -64,15 +64,16 @@ type model struct {
 	signedOut     []reply        // how the service refuses a lost session
 	backEnds      []string       // the nodes that programs call
 
-	ready       time.Duration // when the system is ready
-	busyTime    time.Duration // how long it changes data after the pause of the last step
-	firstChange time.Duration // the shortest wait after which a watch has seen a change; 0 if none has
-	cacheTime   time.Duration // until its slowest cache expires
-	readableFor time.Duration // after which it refuses a read for good; 0 if it never does
-	watchedFor  time.Duration // the length of the shortest watch that has ended early; 0 if none has
-	watchCut    string        // why that watch has ended
-	poller      string        // see watch.poller
-	worksAtRest bool          // the user's code runs or makes calls while no request comes
+	ready             time.Duration // when the system is ready
+	busyTime          time.Duration // how long it changes data after the pause of the last step
+	firstChange       time.Duration // the shortest wait after which a watch has seen a change; 0 if none has
+	changesNeedTimers bool          // the watches have seen changes, and a timer has fired before each change
+	cacheTime         time.Duration // until its slowest cache expires
+	readableFor       time.Duration // after which it refuses a read for good; 0 if it never does
+	watchedFor        time.Duration // the length of the shortest watch that has ended early; 0 if none has
+	watchCut          string        // why that watch has ended
+	poller            string        // see watch.poller
+	worksAtRest       bool          // the user's code runs or makes calls while no request comes
 }
 
 // stepModel is what is known of one step.

@@ -22,6 +22,9 @@ func (r *runner) referenceOf(need judge.Need) *judge.Reference {
 	paces := []judge.Pace{judge.Usual}
 	if need.Depth == judge.Thorough {
 		paces = append(make([]judge.Pace, thoroughSamples), judge.Hurried, judge.Late)
+		if !canHurry(need.Sequence) {
+			paces = slices.DeleteFunc(paces, func(p judge.Pace) bool { return p == judge.Hurried })
+		}
 		if len(m.spec.Allowed) > 0 || m.mayOutlastPause(need.Sequence) {
 			paces = append(paces, judge.Unfinished)
 		}
@@ -98,10 +101,17 @@ func readOften(c *client) (readings []*judge.Reading) {
 	return readings
 }
 
+// setsPace reports whether a move depends on the usual pace of the steps before it.
+func setsPace(m judge.Move) bool { return m.Role != judge.RoleStep && m.Role != judge.RoleResume }
+
+// canHurry reports whether a hurried run of a sequence would differ from the usual runs.
+func canHurry(s judge.Sequence) bool {
+	return len(s) > 1 && !slices.ContainsFunc(s, setsPace)
+}
+
 // sendSequence makes the moves of a sequence at the pace of a sample, and records the responses.
 func sendSequence(c *client, s *judge.Sample, of judge.Sequence) {
 	pace := s.Pace
-	setsPace := func(m judge.Move) bool { return m.Role != judge.RoleStep && m.Role != judge.RoleResume }
 	if slices.ContainsFunc(of, setsPace) {
 		pace = judge.Usual
 	}

@@ -26,6 +26,8 @@ type watch struct {
 	// skipsReads makes the watch assume that the state stays as it is, see [model.expectsNoChange]. If a later
 	// reading disproves that, hasMissedChange is set.
 	skipsReads, hasMissedChange bool
+	// hasChangedIdly says that the state has changed while no timer has fired, as when a cache expires.
+	hasChangedIdly bool
 }
 
 // neverIdle is why a watch ends at its limit on events.
@@ -50,20 +52,25 @@ func (w *watch) follow(c *client, within limit) {
 			return
 		}
 		pause := min(after, within.length-after)
-		eventBefore := c.system.Sim.Event()
+		eventBefore, wasIdle := c.system.Sim.Event(), c.system.wakeUps() == wakeUps
 		time.Sleep(pause)
 		after += pause
-		if c.system.wakeUps() != wakeUps { // Otherwise the events are only the aftermath of our own requests.
+		hasWokenUp := c.system.wakeUps() != wakeUps
+		if hasWokenUp { // Otherwise the events are only the aftermath of our own requests.
 			events += c.system.Sim.Event() - eventBefore
 		}
 		previous := cmp.Or(w.last, w.Readings[0])
-		if w.skipsReads && after < within.length && c.model.expectsNoChange(after, c.system.wakeUps() != wakeUps) {
+		if w.skipsReads && after < within.length && c.model.expectsNoChange(after, hasWokenUp) {
 			hasSkipped = true
 			w.add(previous.DelayedBy(c.system.age()-previous.Age), after)
 			continue
 		}
 		got := c.read()
-		w.hasMissedChange = w.hasMissedChange || hasSkipped && !areSteady(previous, got)
+		if !areSteady(previous, got) {
+			isOfThisPause := wasIdle && hasWokenUp && c.model.changesNeedTimers
+			w.hasMissedChange = w.hasMissedChange || hasSkipped && !isOfThisPause
+			w.hasChangedIdly = w.hasChangedIdly || !hasWokenUp
+		}
 		hasSkipped, wakeUps = false, c.system.wakeUps()
 		if refused := newRefusal(w.Readings[0], got); refused != nil {
 			w.cut = fmt.Sprintf("%s then gets %s", refused.Request, refused.Problem)
@@ -75,13 +82,14 @@ func (w *watch) follow(c *client, within limit) {
 }
 
 // expectsNoChange reports whether a watch may skip the reading after a wait. The watches of the
-// model skip it if no program has woken up. Later watches know when the first change comes.
+// model skip it if no program has woken up. Later watches know when the first change comes, and
+// whether only timers bring changes.
 func (m *model) expectsNoChange(after time.Duration, hasWokenUp bool) bool {
 	if m.firstChange == 0 {
 		return !hasWokenUp
 	}
 	const margin = 4 // The reading before the change must be made too.
-	return margin*after <= m.firstChange
+	return margin*after <= m.firstChange || m.changesNeedTimers && !hasWokenUp
 }
 
 func (w *watch) add(got *judge.Reading, after time.Duration) {
@@ -140,6 +148,10 @@ func (r *runner) watchSteps() (watches []*watch) {
 		}
 		m.failure = works()
 		watches = append(watches, w)
+	}
+	if !skipsReads { // Some watches have made all their readings, so they show what brings a change.
+		m.changesNeedTimers = !slices.ContainsFunc(watches, func(w *watch) bool { return w.hasChangedIdly })
+		m.skipsReads = m.changesNeedTimers
 	}
 	return watches
 }

@@ -31,6 +31,10 @@ func Explains(s *Spec, h *History, depth Depth) Verdict {
 func DiffersOnlyIn(s *Spec, h *History, fields []state.Field) Verdict {
 	j := newJudge(s, h)
 	last := h.Groups[len(h.Groups)-1][0]
+	ops := h.leadingUpTo(last)
+	if before := first(ops, (*Op).isProvisional); before != nil && ops.has(RoleJob) && !j.isRepaired(before, last) {
+		last = before // The same fields are wrong there, and its references are known.
+	}
 	isOther := func(d state.Difference) bool { return !slices.ContainsFunc(fields, d.Field.Overlaps) }
 	for _, run := range j.candidatesFor(last) {
 		if !slices.ContainsFunc(j.diff(last.Reading, run.Sequence), isOther) {

@@ -169,9 +169,10 @@ func (s search) extend(run serialRun, index int) (_ serialRun, ok bool) {
 }
 
 // explainsState reports whether a run ends in a state, and gives its steps the outcomes that they had.
+// It asks for a thorough reference only if nothing else speaks against the run.
 func (s search) explainsState(run serialRun, state *Op, depth Depth) bool {
-	fits := func(depth Depth) bool { return s.fits(state.Reading, run.Sequence, depth) }
-	if !fits(Quick) && (depth == Quick || !fits(Thorough)) {
+	fitsQuick := s.fits(state.Reading, run.Sequence, Quick)
+	if !fitsQuick && depth == Quick {
 		return false
 	}
 	for _, op := range run.steps {
@@ -184,20 +185,22 @@ func (s search) explainsState(run serialRun, state *Op, depth Depth) bool {
 	if before := first(ops, (*Op).isProvisional); before != nil && ops.has(RoleJob) && !s.isRepaired(before, state) {
 		return false
 	}
-	last := first(ops, (*Op).isLastTry)
-	return last == nil || last.Answer.OK() || s.explainsLastFailure(run, last, state.Reading)
+	if last := first(ops, (*Op).isLastTry); last != nil && !last.Answer.OK() && !s.explainsLastFailure(run, last, state.Reading) {
+		return false
+	}
+	return fitsQuick || s.fits(state.Reading, run.Sequence, Thorough)
 }
 
 // isRepaired reports whether a wrong field has changed between two states. Otherwise only the
 // references have changed, such as when a lost item expires there too.
-func (s search) isRepaired(before, after *Op) bool {
-	return slices.ContainsFunc(s.candidatesFor(before), func(run serialRun) bool {
-		ref := s.reference(run.Sequence, Quick)
+func (j *judge) isRepaired(before, after *Op) bool {
+	return slices.ContainsFunc(j.candidatesFor(before), func(run serialRun) bool {
+		ref := j.reference(run.Sequence, Quick)
 		if len(ref.stages) == 0 {
 			return true
 		}
 		changes := ref.agedMask().Diff(after.Reading.State, before.Reading.State)
-		return len(overlapping(s.diff(before.Reading, run.Sequence), changes)) > 0
+		return len(overlapping(j.diff(before.Reading, run.Sequence), changes)) > 0
 	})
 }
 

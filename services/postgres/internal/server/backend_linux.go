@@ -26,7 +26,7 @@ type Backend struct {
 	OnBarrier func()
 
 	socket int
-	gate   gateSocket
+	gate   gateEnd
 	frames *bufio.Reader
 }
 
@@ -93,17 +93,17 @@ type frame struct{ Kind, Value, Detail int64 }
 
 // Connect starts a backend, which has not read its startup message yet.
 func (s *Server) Connect(startup []byte) (*Backend, error) {
-	ours, theirs, err := newGateSocket()
+	ours, theirs, err := openGate()
 	if err != nil {
-		return nil, fmt.Errorf("socketpair: %w", err)
+		return nil, fmt.Errorf("cannot open a gate: %w", err)
 	}
 	b := &Backend{gate: ours, Deadline: Never, OnBarrier: func() {}}
 	b.frames = bufio.NewReader(b.gate)
 	if b.socket, err = dialSocket(s.scratch.Dir); err == nil {
-		err = syscall.Sendmsg(b.socket, startup, syscall.UnixRights(theirs), nil, syscall.MSG_NOSIGNAL)
+		err = syscall.Sendmsg(b.socket, startup, syscall.UnixRights(theirs.frames, theirs.turns), nil, syscall.MSG_NOSIGNAL)
 	}
 	var attached frame
-	if err = errors.Join(err, syscall.Close(theirs)); err == nil {
+	if err = errors.Join(err, theirs.close()); err == nil {
 		err = binary.Read(b.frames, binary.NativeEndian, &attached)
 	}
 	if err != nil {

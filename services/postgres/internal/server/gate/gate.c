@@ -1,8 +1,8 @@
 // The gate is preloaded into an unmodified PostgreSQL server and puts its backends in lock-step
 // with the simulation.
 //
-// A client attaches its backend by passing a second socket with its first bytes. From then on the
-// backend runs only during a turn that arrives on that socket, and takes its clocks, timers and
+// A client attaches its backend by passing a socket and a pipe with its first bytes. From then on the
+// backend runs only during a turn that arrives on that pipe, and takes its clocks, timers and
 // random bytes from the turn. It ends the turn wherever it would wait, before each statement, and
 // before each commit.
 //
@@ -54,7 +54,7 @@ enum {
 enum { BEFORE_QUERIES, AFTER_INNER_QUERIES, AFTER_QUERIES };
 
 static struct { int64_t wall, monotonic, signal, hold, pauses, seed, ticks; } turn;
-static int gate = -1, client = -1;
+static int gate = -1, turns = -1, client = -1;
 static bool simulated; // clocks and random bytes are not the machine's
 static bool signaled;  // other processes have got signals since the last barrier
 static int64_t alarm_at = NEVER;
@@ -206,7 +206,7 @@ static void yield(int64_t kind, int64_t value, int64_t detail) {
 	if (kind != ATTACHED) report_tcp_settings();
 	say(kind, value, detail, NULL, 0);
 	send_frames();
-	bool is_over = recvfrom(gate, &turn, sizeof turn, MSG_WAITALL, NULL, NULL) != sizeof turn;
+	bool is_over = read(turns, &turn, sizeof turn) != sizeof turn;
 	sigprocmask(SIG_SETMASK, &old, NULL);
 	if (is_over) leave();
 	if (turn.signal) raise(turn.signal);
@@ -321,7 +321,7 @@ static void simulate(uint64_t seed) {
 	*(int64_t *)SYMBOL("PgStartTime") = *(int64_t *)SYMBOL("PgReloadTime") = (turn.wall - turn.monotonic - POSTGRES_EPOCH) / 1000;
 }
 
-static void attach(int socket) {
+static void attach(int socket, int pipe) {
 	setitimer(ITIMER_REAL, &(struct itimerval){0}, NULL); // the timeout for authentication
 	tcp_settings[0] = SYMBOL("tcp_keepalives_idle");
 	tcp_settings[1] = SYMBOL("tcp_keepalives_interval");
@@ -340,7 +340,7 @@ static void attach(int socket) {
 	client_query = SYMBOL("debug_query_string");
 	void (*register_callback)(void (*)(int, void *), void *) = SYMBOL("RegisterXactCallback");
 	register_callback(on_transaction, NULL);
-	gate = socket;
+	gate = socket, turns = pipe;
 	yield(ATTACHED, own_pid, 0);
 	simulate(turn.seed);
 	if (turn.ticks) replace_clock_timestamp();
@@ -351,16 +351,16 @@ static void attach(int socket) {
 ssize_t recv(int fd, void *buffer, size_t size, int flags) {
 	pauses = 0;
 	if (client >= 0 || !own_pid) return REAL(recv)(fd, buffer, size, flags);
-	union { struct cmsghdr header; char room[CMSG_SPACE(sizeof(int))]; } control;
+	union { struct cmsghdr header; char room[CMSG_SPACE(2 * sizeof(int))]; } control;
 	struct iovec part = {buffer, size};
 	struct msghdr message = {.msg_iov = &part, .msg_iovlen = 1, .msg_control = &control, .msg_controllen = sizeof control};
 	ssize_t got = recvmsg(fd, &message, flags);
 	if (got <= 0) return got;
 	client = fd;
 	if (message.msg_controllen > 0 && control.header.cmsg_type == SCM_RIGHTS) {
-		int socket;
-		memcpy(&socket, CMSG_DATA(&control.header), sizeof socket);
-		attach(socket);
+		int passed[2];
+		memcpy(passed, CMSG_DATA(&control.header), sizeof passed);
+		attach(passed[0], passed[1]);
 	} else {
 		// The client applies the schema. It needs no turns, but the data that it leaves must be the
 		// same in every process, so the clock moves only while the backend sleeps.
