@@ -28,7 +28,9 @@ type access struct {
 	// These fields are set for a statement. Only a statement to a server has a connection.
 	connection fact.Connection
 	text       string // with its values
-	hasWaited  bool   // another transaction has blocked it
+	session    string
+	loadsRow   bool // it has got several columns, so it is more than a check or a count
+	hasWaited  bool // another transaction has blocked it
 
 	// unprepared has the lines of a statement that a database could not prepare. Such an access touches nothing.
 	unprepared []string
@@ -115,7 +117,12 @@ func accessesOf(records iter.Seq[kernel.Record]) (all accesses) {
 			brief, _ := r.Get("brief")
 			text, _ := r.Get("text")
 			statement.connection, statement.text = via, cmp.Or(brief.Text, text.Text)
+			session, _ := r.Get("session")
+			statement.session = r.Node + session.Text
 			all = append(all, statement)
+		}
+		if r.Kind == "sql/reply" {
+			noteResult(all, &r)
 		}
 		if r.Kind == "sql/error" || r.Kind == "sql/wait" {
 			noteOutcome(all, &r)
@@ -151,6 +158,20 @@ func noteOutcome(all []access, r *kernel.Record) {
 			all[i].err = text.Text
 		}
 		return
+	}
+}
+
+// noteResult gives the result in a record of a database server to the latest statement of its session.
+func noteResult(all []access, r *kernel.Record) {
+	session, _ := r.Get("session")
+	if result, _ := r.Get("result"); strings.Count(result.Text, "=") < 2 {
+		return
+	}
+	for i, a := range slices.Backward(all) {
+		if a.session == r.Node+session.Text {
+			all[i].loadsRow = true
+			return
+		}
 	}
 }
 

@@ -107,10 +107,14 @@ func (f *Failed) locateWait(outage string) bool {
 }
 
 // locateUnsynced points at the write that was not synced. The file itself joins other failures.
+// So does a program that syncs nothing at all, because that is one decision.
 func (f *Failed) locateUnsynced(full *run.Result, all accesses) {
 	f.Cause.Damage, f.Cause.Places = finding.LostWrite, nil
 	if f.Cause.IsCorruption() {
 		f.Cause.Damage = finding.Corruption
+	}
+	if node := f.Unsynced.Node; f.Unsynced.Database == "" && !hasSynced(full, node) {
+		f.Cause.Places = []string{"no sync on " + withoutNumbers(node)}
 	}
 	f.Location = finding.Location{}
 	if line := f.Unsynced.Line; line != "" {

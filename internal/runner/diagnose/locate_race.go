@@ -35,7 +35,12 @@ func (f *Failed) locateRace(try triage.Try, full *run.Result, all accesses) {
 	held, _ := lastStrike(full)
 	isHeld := len(held.stack) > 0
 	usesStorage := slices.ContainsFunc(all.ofBlamedSteps(full), func(a access) bool { return len(a.Objects) > 0 })
+	failed, hasFailed := all.ofBlamedSteps(full).last(func(a access) bool { return a.isWrite() && a.err != "" })
 	switch {
+	case all.isWithinFileWrite(held):
+		f.pointAt(held.stack[0], finding.Overtaken)
+	case hasFailed: // The step has gone on after that error.
+		f.Location = all.locationOf(failed.lines, finding.FailedStatement)
 	case isHeld && f.Cause.Damage == finding.DirtyRead && f.locateGap(all, held, finding.Overtaken):
 	case (!isHeld || !usesStorage) && f.locateInMemory(try, full, all):
 	case isHeld:
@@ -43,6 +48,16 @@ func (f *Failed) locateRace(try triage.Try, full *run.Result, all accesses) {
 	default:
 		f.Location.At = finding.Line{Place: stalledLine(full), Role: finding.Overtaken}
 	}
+}
+
+// isWithinFileWrite reports whether a call was held up between two changes that one line makes to one
+// file, as os.WriteFile does. That line is not atomic, whoever calls it.
+func (all accesses) isWithinFileWrite(held strike) bool {
+	isOfLine := func(a access) bool { return a.isFile && a.isWrite() && slices.Equal(a.lines, held.stack) }
+	first, ok := all.last(func(a access) bool { return a.at <= held.at && a.isFile && a.isWrite() })
+	return ok && isOfLine(first) && slices.ContainsFunc(all, func(a access) bool {
+		return a.at > held.at && isOfLine(a) && a.by == first.by && a.touches(first)
+	})
 }
 
 // pointBetween makes two calls the location, and lets them join other failures.
@@ -71,12 +86,15 @@ func (s staleRead) overwrites() bool { return s.write.touches(s.read) && s.write
 // clarity ranks stale reads. The right row matters most, because requests read many rows of a table.
 func (s staleRead) clarity() (points int) {
 	if s.read.mayBeRowOf(s.rival) {
-		points += 4
+		points += 8
 	}
 	if s.overwrites() {
-		points += 2
+		points += 4
 	}
 	if s.rival.by.task != 0 { // a cleaner sweeps whole tables
+		points += 2
+	}
+	if s.overwrites() && s.read.loadsRow { // The write can carry the old values.
 		points++
 	}
 	return points

@@ -15,7 +15,7 @@ import (
 )
 
 // parseAccesses reads lines such as "1 r users/7 db:1 api:2": the request, r or w, the table with an
-// optional row, and the stack. The table "cache" is a key of Redis.
+// optional row, and the stack. The table "cache" is a key of Redis, and R loads a whole row.
 func parseAccesses(text string) (all accesses) {
 	for line := range strings.SplitSeq(text, ",") {
 		words := strings.Fields(line)
@@ -27,6 +27,7 @@ func parseAccesses(text string) (all accesses) {
 			at:        kernel.Time(len(all)),
 			read:      "GET /",
 			isCommand: table == "cache",
+			loadsRow:  words[1] == "R",
 		})
 	}
 	return all
@@ -47,6 +48,7 @@ func TestLocationOfAStaleRead(t *testing.T) {
 		"a cut stack":      {"1 r t db:1 svc:1 api:1, 2 w t x:1, 1 w t db:2 y:1 svc:2", "svc:1 svc:2 db:1 db:2"},
 		"past a wrapper":   {"1 r t log:1 db:1 api:1, 2 w t x:1, 1 w u log:1 db:2 api:2", "api:1 api:2 db:1 db:2"},
 		"the right row":    {"1 r t/a api:1, 1 r t/b api:2, 2 w t/b x:1, 1 w u api:3", "api:2 api:3"},
+		"after a check":    {"1 r t api:1, 1 R t api:2, 2 w t x:1, 1 w t api:3", "api:2 api:3"},
 		"a read afterward": {"2 w t x:1, 1 r t api:1, 1 w t api:2", ""},
 		"a second read":    {"1 r t api:1, 2 w t x:1, 1 r t api:1, 1 w t api:2", ""},
 	} {

@@ -153,6 +153,16 @@ func (f *Failed) blame(losses []loss, full *run.Result) {
 	}
 }
 
+// hasSynced reports whether a node has synced any file or directory in a recorded run.
+func hasSynced(full *run.Result, node string) bool {
+	for r := range full.Sim().Records() {
+		if r.Node == node && strings.HasPrefix(r.Kind, "disk/sync") {
+			return true
+		}
+	}
+	return false
+}
+
 // lastChange returns the line that has last changed a file before its node lost changes of it.
 func lastChange(records iter.Seq[kernel.Record], u Unsynced) string {
 	lines := map[string]string{} // by the name of the file

@@ -132,6 +132,13 @@ func (p *pair) partyOf(e *entry) party {
 	if p.isSide(e.owner()) {
 		return party{side: e.owner()}
 	}
+	// Only an HTTP handler is known to serve its request after a hold. Other goroutines stay with their side.
+	for _, earlier := range slices.Backward(p.during) {
+		isOwn := earlier.order < e.order && earlier.Node == e.Node && earlier.goroutine == e.goroutine && e.goroutine.Number != 0
+		if side := earlier.owner(); isOwn && p.isSide(side) && (side.returned == 0 || side.returned > e.Time) {
+			return party{side: side}
+		}
+	}
 	return party{node: e.Node, goroutine: e.goroutine}
 }
 
