@@ -131,6 +131,10 @@ func OutcomeOf(r *Run, x *run.Result) *Outcome {
 		Scenario: x.Scenario,
 		Result:   x,
 	}
+	if isOfScenario := x.Scenario.SharedWork != nil; isOfScenario && x.Failure != nil {
+		// A replay looks for the cause. The charge is flat, because the number of replays depends on earlier findings.
+		o.Work += x.Work()
+	}
 	if r.Kind == Random && x.System != nil { // the other kinds of run share one seed
 		o.Work += x.System.KeyWork
 	}

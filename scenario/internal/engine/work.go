@@ -41,11 +41,7 @@ func (r *runner) addWork(c run.Config, x *run.Result) {
 	inGo := x.Work() - r.player.system.Services.Work()
 	x.System.ProgramWork += time.Duration(max(r.model.weight-1, 0)) * inGo
 	x.System.ProgramWork += time.Duration(r.player.system.readSize) * comparisonWork
-	switch {
-	case r.variation == nil && x.Failure != nil:
-		// A replay looks for its cause. The charge is flat, because the number of replays depends on earlier findings.
-		x.System.ProgramWork += x.Work()
-	case r.variation != nil && r.variation.number > 0 && !r.hasLearned: // a new seed draws new keys and salts
+	if r.variation != nil && r.variation.number > 0 && !r.hasLearned { // a new seed draws new keys and salts
 		x.System.ProgramWork += x.System.KeyWork
 	}
 	if extra := x.System.KeyWork - r.model.keyWorkOfRun; extra > 0 {
