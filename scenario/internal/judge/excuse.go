@@ -2,6 +2,7 @@ package judge
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"time"
 
@@ -157,6 +158,33 @@ func (j *judge) remarkOnExpiry(at checkpoint) {
 			j.tolerate(wrongUntilExpiry, d.Field, j.history.Name)
 		}
 	}
+}
+
+// excusesEmptyRead reports whether a read shows no data, just like its failure before its rival.
+func (j *judge) excusesEmptyRead(r singleRead) bool {
+	ends := j.reference(r.before, Quick).ends
+	if r.step == nil || len(ends) == 0 {
+		return false
+	}
+	before, got := ends[0].Answers[r.Index], r.Reading.State.Answers[r.Index]
+	isOtherThanItems := func(d state.Difference) bool { return !d.OnlyLacksItems() }
+	isEmptyList := r.Answer.OK() && hasNoValue(got.Value) && !slices.ContainsFunc(j.diff(r.Reading, r.after), isOtherThanItems)
+	if before.IsOutage && isEmptyList || before.Problem != "" && r.Answer.Reason == NotFound {
+		j.tolerate(emptyCollection, r.Answer.Request, j.Steps[r.step.Index].Name)
+		return true
+	}
+	return false
+}
+
+// hasNoValue reports whether a response has nothing but empty lists.
+func hasNoValue(response any) bool {
+	switch v := response.(type) {
+	case []any:
+		return len(v) == 0
+	case map[string]any:
+		return !slices.ContainsFunc(slices.Collect(maps.Values(v)), func(member any) bool { return !hasNoValue(member) })
+	}
+	return response == nil
 }
 
 // excusesRead reports whether a correct service can give a response that is like no serial state.

@@ -54,7 +54,7 @@ func (j *judge) explainRead(r singleRead) *Failure {
 		return nil
 	case got.Outcome == Broken, got.Outcome == TryLater: // The response shows no state.
 		return j.failureOnlyInRace(got)
-	case j.showsKnownState(r, Thorough), got.OK() && j.excusesRead(r):
+	case j.showsKnownState(r, Thorough), j.excusesEmptyRead(r), got.OK() && j.excusesRead(r):
 		return nil
 	}
 	return j.blameRead(r)

@@ -23,6 +23,7 @@ const (
 	readSkew
 	stageOfStep
 	partlyRemoved
+	emptyCollection
 	fallback
 	repairedByRetry
 	repairedByJob
@@ -146,6 +147,12 @@ var tolerances = [...]struct {
 		reason:   "Those items are about to disappear.",
 		severity: Warning,
 		format:   "%s can show a part of what %s is removing",
+	},
+	emptyCollection: {
+		what:     "A read fails before a step. During that step it finds no item, or its server error gives way to an empty list.",
+		reason:   "The first write often creates its table or its directory.",
+		severity: Note,
+		format:   "%s can find nothing while %s runs, although it fails otherwise before that step",
 	},
 	fallback: {
 		what:     "A fault makes a read succeed with a wrong response.",

@@ -2,8 +2,10 @@ package planted
 
 import (
 	"encoding/json"
+	"errors"
 	"io"
 	"net/http"
+	"os"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -180,4 +182,42 @@ func download(url string) ([]byte, error) {
 	}
 	defer func() { _ = response.Body.Close() }()
 	return io.ReadAll(response.Body)
+}
+
+// The first write creates the directory, which is harmless. The bug is a helper that writes in place.
+func TestHelperWritesFilesInPlace(t *testing.T) {
+	service{
+		steps: func(_ *scenario.Scenario, api *scenario.API) {
+			api.Step("PUT /a", "")
+			api.Step("PUT /b", "")
+			api.Read("GET /")
+		},
+		routes: func(a *app) {
+			write := func(name string) {
+				must(os.MkdirAll("items", 0o700))
+				if a.hasBug {
+					must(os.WriteFile("items/"+name, []byte(name), 0o600))
+					return
+				}
+				must(errors.Join(os.WriteFile("new", []byte(name), 0o600), os.Rename("new", "items/"+name)))
+			}
+			a.change("PUT /a", func() { write("a") })
+			a.change("PUT /b", func() { write("b") })
+			a.HandleFunc("GET /", func(w http.ResponseWriter, _ *http.Request) {
+				files, err := os.ReadDir("items")
+				if err != nil {
+					w.WriteHeader(http.StatusInternalServerError)
+					return
+				}
+				items := []object{}
+				for _, file := range files {
+					data, _ := os.ReadFile("items/" + file.Name())
+					items = append(items, object{"name": file.Name(), "size": len(data)})
+				}
+				_ = json.NewEncoder(w).Encode(items)
+			})
+		},
+		bug:   `dirty read at:\n.*os.WriteFile\("items/(?s:.*)also: .*PUT /(?s:.*): 1 finding in`,
+		fixed: `GET / can find nothing while PUT /a runs`,
+	}.check(t)
 }
