@@ -84,9 +84,11 @@ func (s *system) pollState(within limit, try func() (_ *judge.Reading, isDone bo
 
 // areSteady reports whether two readings are equal, and have no failure that a further try may cure.
 func areSteady(a, b *judge.Reading) bool {
-	return slices.EqualFunc(a.Answers, b.Answers, func(x, y *judge.Answer) bool {
-		return x.IsServed() && x.EndsLike(y) && bytes.Equal(x.Body, y.Body)
-	})
+	return areEqual(a, b) && !slices.ContainsFunc(a.Answers, func(got *judge.Answer) bool { return !got.IsServed() })
+}
+
+func areEqual(a, b *judge.Reading) bool {
+	return slices.EqualFunc(a.Answers, b.Answers, func(x, y *judge.Answer) bool { return x.EndsLike(y) && bytes.Equal(x.Body, y.Body) })
 }
 
 func (s *system) wakeUps() (count int) {

@@ -38,7 +38,7 @@ func (w *watch) play(c *client, steps int, within limit) {
 	time.Sleep(c.model.settle)
 	w.Readings = append(w.Readings, c.read())
 	w.reread = c.read()
-	w.skipsReads = w.skipsReads && areSteady(w.Readings[0], w.reread)
+	w.skipsReads = w.skipsReads && areEqual(w.Readings[0], w.reread)
 	w.follow(c, within)
 }
 
@@ -48,7 +48,7 @@ func (w *watch) follow(c *client, within limit) {
 	for after := c.model.settle; after < within.length; {
 		if events > within.events/2 { // the next pause takes as many
 			w.cut, w.poller = neverIdle, c.system.describePoller(after)
-			w.hasMissedChange = w.hasMissedChange || hasSkipped && !areSteady(w.last, c.read())
+			w.hasMissedChange = w.hasMissedChange || hasSkipped && !areEqual(w.last, c.read())
 			return
 		}
 		pause := min(after, within.length-after)
@@ -66,7 +66,7 @@ func (w *watch) follow(c *client, within limit) {
 			continue
 		}
 		got := c.read()
-		if !areSteady(previous, got) {
+		if !areEqual(previous, got) {
 			isOfThisPause := wasIdle && hasWokenUp && c.model.changesNeedTimers
 			w.hasMissedChange = w.hasMissedChange || hasSkipped && !isOfThisPause
 			w.hasChangedIdly = w.hasChangedIdly || !hasWokenUp
