@@ -106,6 +106,7 @@ func TestScripts(t *testing.T) {
 		{"definer", "DROP TABLE t; CREATE definer = 'ann'@localhost VIEW t AS SELECT 1 s", "[[1]]"},
 		{"other product", "SET no_such_variable = 1", "(error 1193); the server is M"},
 		{"dynamic event", "\nPREPARE p FROM 'CREATE EVENT e ON SCHEDULE EVERY 1 DAY DO DO 1'; EXECUTE p", "1.sql:2: "},
+		{"dynamic plugin", "\nPREPARE p FROM 'INSTALL PLUGIN a SONAME ''a.so'''; EXECUTE p", `1.sql:2: not simulated: a plugin, in "EXECUTE p"`},
 		{"event", "\nCREATE EVENT e ON SCHEDULE EVERY 1 DAY DO DO 1", "1.sql:2: not simulated: the event scheduler"},
 	} {
 		dir := t.TempDir()

@@ -188,8 +188,8 @@ func applySchema(p *server.Process, opt Options, scripts []sqlnode.Script) error
 			server.Account, socket, url.PathEscape(opt.database()))
 		return opt.Migrate(ctx, dsn)
 	})
-	if err == nil {
-		err = refuseEvents(p)
+	if p.Err() != nil { // the function has only seen a closed connection
+		err = explainRefusal(p.Err(), "a migration")
 	}
 	if err != nil {
 		return fmt.Errorf("Options.Migrate: %w", err)

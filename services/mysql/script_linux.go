@@ -84,10 +84,8 @@ func runStatement(p *server.Process, c *server.Client, sql string) error {
 	err := c.Exec(sql)
 	if refusal, ok := errors.AsType[*wire.Error](err); ok && refusal.Number == wire.DatabaseExists {
 		return recreateDatabase(c, sql, refusal)
-	} else if err != nil {
-		return err
 	}
-	return refuseDynamicEvents(p, sql)
+	return explainRefusal(err, quoteSQL(sql))
 }
 
 // recreateDatabase lets a script create its own database, which faultline has created before. That

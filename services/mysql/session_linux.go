@@ -181,7 +181,6 @@ func (s *session) afterTurn(before server.State) {
 			s.transaction = 0
 		}
 		s.isRunning, s.hasCommitted = false, false
-		s.db.check(refuseDynamicEvents(s.db.server, s.conversation.SQL()))
 	}
 	if commits {
 		s.db.node.Point(AfterCommit)
@@ -223,7 +222,7 @@ func (s *session) enter(before server.State) {
 	switch {
 	case b.State == server.Exited:
 		db.sessions = slices.DeleteFunc(db.sessions, func(other *session) bool { return other == s })
-		db.check(db.server.Err())
+		db.check(explainRefusal(db.server.Err(), quoteSQL(s.conversation.SQL())))
 	case b.State == server.Committing:
 		s.beginCommit()
 	case b.State.IsBlocked() && (b.State != before || s.wasWoken):

@@ -1,6 +1,7 @@
 package mysql
 
 import (
+	"errors"
 	"fmt"
 	"regexp"
 	"strconv"
@@ -11,15 +12,14 @@ import (
 	"github.com/hmdsefi/faultline/services/mysql/internal/wire"
 )
 
-const eventScheduler = "the event scheduler"
-
 // unsupported lists the statements that the server would accept, although their effect is not simulated.
+// The text of a request does not show dynamic SQL, so the gate also watches for these features.
 var unsupported = []struct {
 	feature string
 	pattern *regexp.Regexp
 }{
 	{"replication", regexp.MustCompile(`^(CHANGE (MASTER|REPLICATION)|START (ALL )?(SLAVE|REPLICA|GROUP_REPLICATION)S?|CLONE (LOCAL|INSTANCE))\b`)},
-	{eventScheduler, regexp.MustCompile(`^(CREATE|ALTER) (OR REPLACE )?(DEFINER ?= ?\S+ )?EVENT\b`)},
+	{"the event scheduler", regexp.MustCompile(`^(CREATE|ALTER) (OR REPLACE )?(DEFINER ?= ?\S+ )?EVENT\b`)},
 	{"a plugin", regexp.MustCompile(`^(INSTALL \w|CREATE (AGGREGATE )?FUNCTION \S+ RETURNS \w+ SONAME\b)`)},
 	{"a shutdown from SQL", regexp.MustCompile(`^(SHUTDOWN|RESTART)($| \w)`)},
 }
@@ -35,7 +35,7 @@ func notSimulated(feature, use string) error {
 func refuseUnsupported(sql string) error {
 	for _, statement := range sqltext.BareMySQL(sql) {
 		if feature := unsupportedFeature(statement); feature != "" {
-			return notSimulated(feature, strconv.Quote(wire.OneLine(sql)))
+			return notSimulated(feature, quoteSQL(sql))
 		}
 	}
 	return nil
@@ -59,24 +59,13 @@ func unsupportedFeature(statement string) string {
 	return ""
 }
 
-// refuseDynamicEvents is [refuseEvents] after a request that has run dynamic SQL. The text of such
-// a request does not show what it has created.
-func refuseDynamicEvents(p *server.Process, sql string) error {
-	for _, statement := range sqltext.BareMySQL(sql) {
-		if strings.HasPrefix(statement, "EXECUTE ") {
-			return refuseEvents(p)
-		}
+// explainRefusal says which use has made the gate refuse a feature. Other errors stay as they are.
+func explainRefusal(err error, use string) error {
+	if refusal, ok := errors.AsType[*server.UnsupportedError](err); ok {
+		return notSimulated(refusal.Feature, use)
 	}
-	return nil
+	return err
 }
 
-// refuseEvents returns an error if the server has a scheduled event, which would never run.
-func refuseEvents(p *server.Process) error {
-	return p.WithClient("", func(c *server.Client) error {
-		events, err := c.Query("SELECT event_name FROM information_schema.events ORDER BY 1")
-		if len(events.Rows) > 0 {
-			return notSimulated(eventScheduler, "the event "+strconv.Quote(events.Rows[0][0]))
-		}
-		return err
-	})
-}
+// quoteSQL returns SQL as an error shows it.
+func quoteSQL(sql string) string { return strconv.Quote(wire.OneLine(sql)) }

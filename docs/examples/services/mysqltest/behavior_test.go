@@ -1,6 +1,8 @@
 package mysqltest
 
 import (
+	"context"
+	"database/sql"
 	"fmt"
 	"io"
 	"strings"
@@ -9,12 +11,14 @@ import (
 
 	driver "github.com/go-sql-driver/mysql"
 
+	"github.com/hmdsefi/faultline/faultline"
 	"github.com/hmdsefi/faultline/services/mysql"
 )
 
 const (
 	updateFirst  = "UPDATE counters SET n = n + 1 WHERE id = 1"
 	updateSecond = "UPDATE counters SET n = n + 1 WHERE id = 2"
+	createEvent  = "CREATE EVENT e ON SCHEDULE EVERY 1 DAY DO DO 1"
 )
 
 func TestWaitsTakeVirtualTime(t *testing.T) {
@@ -155,5 +159,48 @@ func TestNotSimulated(t *testing.T) {
 	out := once(t, time.Minute, 1, withClient(mysql.Options{}, func(*mysql.DB) { connect().try("START REPLICA") }))
 	if got := fmt.Sprint(out.Failure); !strings.Contains(got, "not simulated: replication") {
 		t.Errorf("the run ends with %s", got)
+	}
+}
+
+// The request does not show what a procedure runs, and this procedure does not end within the run.
+func TestDynamicSQLIsNotSimulated(t *testing.T) {
+	const procedure = "CREATE PROCEDURE run() BEGIN PREPARE p FROM @text; EXECUTE p; DO SLEEP(1000); END"
+	statements := map[string]string{
+		"a plugin":    "INSTALL PLUGIN missing SONAME 'missing.so'",
+		"replication": "CHANGE REPLICATION SOURCE TO SOURCE_USER = 'u'",
+	}
+	pass(t, func(*mysql.DB) {
+		if a := connect(); a.isMariaDB() {
+			statements["replication"] = "CHANGE MASTER TO MASTER_USER = 'u'"
+			statements["the event scheduler"] = createEvent
+			statements["a shutdown from SQL"] = "SHUTDOWN"
+		} else {
+			a.expect("PREPARE p FROM '"+createEvent+"'", cannotPrepare, 0)
+		}
+	})
+	for feature, statement := range statements {
+		out := once(t, time.Minute, 1, withClient(mysql.Options{}, func(*mysql.DB) {
+			a := connect()
+			a.exec(procedure)
+			equal(a.try("SET @text = ?", statement), 0)
+			a.try("CALL run()")
+		}))
+		want := "not simulated: " + feature + `, in "CALL run()"`
+		if got := fmt.Sprint(out.Failure); !strings.Contains(got, want) {
+			t.Errorf("%s: the run ends with %s, want %s", statement, got, want)
+		}
+	}
+}
+
+func TestMigrateCannotCreateAnEvent(t *testing.T) {
+	pass(t, func(*mysql.DB) {}) // it skips the test if the server is missing
+	opt := mysql.Options{Migrate: func(ctx context.Context, dsn string) error {
+		pool := must(sql.Open("mysql", dsn))
+		_, _ = pool.ExecContext(ctx, createEvent) // an ignored error must not hide the refusal
+		return pool.Close()
+	}}
+	_, err := faultline.Once(faultline.Options{}, 1, withClient(opt, func(*mysql.DB) {}))
+	if !strings.Contains(fmt.Sprint(err), "Options.Migrate: not simulated: the event scheduler") {
+		t.Errorf("the setup ends with %v", err)
 	}
 }

@@ -33,6 +33,7 @@ const (
 	tooManyConnections = 1040
 	lockTimeout        = 1205
 	deadlock           = 1213
+	cannotPrepare      = 1295
 	interrupted        = 1317
 )
 

@@ -42,7 +42,15 @@ type response struct {
 	Timeout      time.Duration
 	WokenCount   int64
 	OutputLength int64
+	IsRefusal    int64 // if it is not 0, the server has exited, and the output names a feature
 }
+
+// UnsupportedError says that the gate has ended the server at a feature that is not simulated.
+type UnsupportedError struct {
+	Feature string // such as "replication"
+}
+
+func (e *UnsupportedError) Error() string { return "not simulated: " + e.Feature }
 
 // socketPair returns the ends of a control socket. They block the calling goroutine, so virtual time
 // stands still while the server runs.
@@ -69,6 +77,10 @@ func (p *Process) call(r request, input []byte) (_ response, output []byte) {
 	reply, woken, output, err := p.exchange(r, input)
 	if err != nil {
 		p.err = cmp.Or(p.err, fmt.Errorf("the server has exited: %s", cmp.Or(p.dir.log(), "it has logged no error")))
+	} else if reply.IsRefusal != 0 {
+		p.err = &UnsupportedError{Feature: string(output)}
+	}
+	if p.err != nil {
 		return response{State: Exited, Timeout: Never}, nil
 	}
 	for _, id := range woken {

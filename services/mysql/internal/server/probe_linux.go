@@ -35,6 +35,11 @@ func (in *Installation) probe() error {
 	if values[0] != values[1] {
 		return fmt.Errorf("one seed gives the values %s and %s", values[0], values[1])
 	}
+	for _, sql := range in.unsupportedStatements() {
+		if err := probeRefusal(snapshot, sql); err != nil {
+			return err
+		}
+	}
 	return nil
 }
 
@@ -77,6 +82,34 @@ func probeProcess(p *Process) (values string, _ error) {
 	}
 	random, _ := a.Query("SELECT HEX(RANDOM_BYTES(8))") // MariaDB has this function since 10.10
 	return fmt.Sprint(table.Rows, random.Rows), nil
+}
+
+// unsupportedStatements has a statement for each function at which the gate ends the server.
+func (in *Installation) unsupportedStatements() []string {
+	replicate := "CHANGE REPLICATION SOURCE TO SOURCE_USER = 'u'"
+	if in.Product == MariaDB {
+		replicate = "CHANGE MASTER TO MASTER_USER = 'u'"
+	}
+	return []string{
+		"CREATE EVENT mysql.e ON SCHEDULE EVERY 1 DAY DO DO 1",
+		replicate,
+		"INSTALL PLUGIN missing SONAME 'missing.so'",
+		"SHUTDOWN",
+	}
+}
+
+// probeRefusal tests that the gate refuses a statement. A compiler may have inlined its function.
+func probeRefusal(snapshot *Snapshot, sql string) error {
+	p, err := snapshot.Fork()
+	if err != nil {
+		return err
+	}
+	defer p.Close()
+	err = p.WithClient("", func(c *Client) error { return c.Exec(sql) })
+	if _, ok := errors.AsType[*UnsupportedError](err); !ok {
+		return errors.Join(fmt.Errorf("%s: the gate does not notice the statement", sql), err)
+	}
+	return nil
 }
 
 // probeStep is a statement, with the state in which it first waits and the number of its error.

@@ -48,6 +48,7 @@ func TestProbeRefuses(t *testing.T) {
 		{"reason == WAIT_ROW_LOCK", "false", "DELETE FROM p.t WHERE id = 1: the session is "},
 		{"contains(commit, callers[i])", "false", "the session is reading, and not committing"},
 		{"bytes[i] = draw()", "bytes[i] = draw() ^ REAL(getpid)() >> i % 16", "one seed gives the values"},
+		{"set_trap(r->entry);", "", "DO DO 1: the gate does not notice the statement"},
 	} {
 		broken := *in
 		broken.cache = t.TempDir()

@@ -13,7 +13,7 @@ struct request {
 	int64_t kind, session, wall_time, elapsed, value, input_length;
 };
 struct response {
-	int64_t state, timeout, woken_count, output_length;
+	int64_t state, timeout, woken_count, output_length, is_refusal;
 };
 enum { OPEN, TURN, SEED, FREEZE };
 enum { IS_INTERNAL = 1, IS_AT_END = 2, IS_ABORTED = 4 };
@@ -69,6 +69,12 @@ static void respond(struct response r, const char *output) {
 		if (n >= 0) done += n;
 		else if (errno != EINTR) _exit(0);
 	}
+}
+
+// refuse ends the server, because a session has reached a feature that is not simulated.
+void refuse(const char *feature) {
+	respond((struct response){.is_refusal = true, .output_length = strlen(feature)}, feature);
+	_exit(0);
 }
 
 static enum state state_of(struct session *s) {

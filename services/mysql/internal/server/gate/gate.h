@@ -83,6 +83,7 @@ struct thread {
 
 // control.c
 _Noreturn void die(const char *what);
+_Noreturn void refuse(const char *feature);
 void *allocate(size_t size);
 void append(struct buffer *b, const void *bytes, size_t length);
 

@@ -71,37 +71,81 @@ void *_ZnwmRKSt9nothrow_t(size_t size, const void *tag) {
 	return REAL(_ZnwmRKSt9nothrow_t)(size, tag);
 }
 
-// In MySQL, a new thread of InnoDB and its creator spin until each has seen the other. Those loops
-// call no function. So the gate replaces their pause instructions with a trap that yields.
+// The gate writes traps into the server's code where the server calls nothing that it can replace.
 
 #if defined(__x86_64__)
 static const unsigned char pause_code[] = {0xf3, 0x90}, trap_code[] = {0xcc, 0x90};
+static char *trap_address(ucontext_t *context) { return (char *)context->uc_mcontext.gregs[REG_RIP] - 1; }
 static void skip_trap(ucontext_t *context) {}
 #else
 static const uint32_t pause_code[] = {0xd5033fdf}, trap_code[] = {0xd4200000}; // These are isb and brk.
+static char *trap_address(ucontext_t *context) { return (char *)context->uc_mcontext.pc; }
 static void skip_trap(ucontext_t *context) { context->uc_mcontext.pc += sizeof trap_code; }
 #endif
 
-static void yield_in_spin(int signal, siginfo_t *info, void *context) {
-	skip_trap(context);
-	sched_yield();
+static void set_trap(char *at) {
+	char *page = at - (uintptr_t)at % getpagesize(), *end = at + sizeof trap_code;
+	if (mprotect(page, end - page, PROT_READ | PROT_WRITE)) die("mprotect");
+	memcpy(at, trap_code, sizeof trap_code);
+	if (mprotect(page, end - page, PROT_READ | PROT_EXEC)) die("mprotect");
+	__builtin___clear_cache(at, end);
 }
 
+// In MySQL, a new thread of InnoDB and its creator spin until each has seen the other. trap_spin
+// replaces the pause instructions of such a loop with a trap that yields.
 static void trap_spin(struct function f) {
-	char *page = f.begin - (uintptr_t)f.begin % getpagesize();
-	if (mprotect(page, f.end - page, PROT_READ | PROT_WRITE)) die("mprotect");
-	for (char *at = f.begin; (at = memmem(at, f.end - at, pause_code, sizeof pause_code));) {
-		memcpy(at, trap_code, sizeof trap_code);
+	for (char *at = f.begin; (at = memmem(at, f.end - at, pause_code, sizeof pause_code));) set_trap(at);
+}
+
+// These functions begin something that is not simulated. A trap at their entry also catches the
+// statements that no request shows, such as dynamic SQL in a procedure.
+static struct refusal {
+	const char *feature, *in_mariadb, *in_mysql;
+	char *entry;
+} refusals[] = {
+	{
+		.feature = "the event scheduler",
+		.in_mariadb = "_ZN6Events12create_eventEP3THDP16Event_parse_data",
+		.in_mysql = "_ZN6Events12create_eventEP3THDP16Event_parse_datab",
+	},
+	{
+		.feature = "replication",
+		.in_mariadb = "_Z13change_masterP3THDP11Master_infoPb",
+		.in_mysql = "_Z17change_master_cmdP3THD",
+	},
+	{
+		.feature = "a plugin",
+		.in_mariadb = "_Z20mysql_install_pluginP3THDPK25st_mysql_const_lex_stringS3_",
+		.in_mysql = "_ZN22Sql_cmd_install_plugin7executeEP3THD",
+	},
+	{
+		.feature = "a shutdown from SQL",
+		.in_mariadb = "_Z10kill_mysqlP3THD",
+		.in_mysql = "_Z8shutdownP3THD25mysql_enum_shutdown_level",
+	},
+	{0},
+};
+
+static void trap_refusals(void) {
+	for (struct refusal *r = refusals; r->feature; r++) {
+		r->entry = symbol(is_mariadb ? r->in_mariadb : r->in_mysql);
+		set_trap(r->entry);
 	}
-	if (mprotect(page, f.end - page, PROT_READ | PROT_EXEC)) die("mprotect");
-	__builtin___clear_cache(f.begin, f.end);
+}
+
+static void handle_trap(int signal, siginfo_t *info, void *context) {
+	for (struct refusal *r = refusals; r->feature; r++) {
+		if (r->entry == trap_address(context)) refuse(r->feature);
+	}
+	skip_trap(context); // Every other trap is in a spin loop.
+	sched_yield();
 }
 
 // prepare_server is called before the main function of the server.
 void prepare_server(void) {
 	is_mariadb = dlsym(RTLD_DEFAULT, "thread_scheduler");
+	sigaction(SIGTRAP, &(struct sigaction){.sa_sigaction = handle_trap, .sa_flags = SA_SIGINFO}, NULL);
 	if (is_mariadb) return;
-	sigaction(SIGTRAP, &(struct sigaction){.sa_sigaction = yield_in_spin, .sa_flags = SA_SIGINFO}, NULL);
 	trap_spin(function_named("_ZN9IB_thread5startEv"));
 	trap_spin(function_named("_ZN9IB_thread4waitENS_5StateE"));
 }
@@ -136,6 +180,7 @@ static void hook_mysql(void) {
 void hook_server(void) {
 	if (is_mariadb) hook_mariadb();
 	else hook_mysql();
+	trap_refusals();
 	is_about_to_commit(); // The first backtrace loads a library, which no fork should pay for.
 }
 
