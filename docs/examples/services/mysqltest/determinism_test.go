@@ -96,7 +96,7 @@ func TestContention(t *testing.T) {
 }
 
 func TestSeedsDiffer(t *testing.T) {
-	for _, function := range []string{"RAND()", "RIGHT(UUID(), 12)", "UUID_SHORT()", "RANDOM_BYTES(8)"} {
+	for _, function := range []string{"RAND()", "RIGHT(UUID(), 12)", "UUID_SHORT()", "RANDOM_BYTES(8)", "CONNECTION_ID()"} {
 		values := map[string]bool{}
 		for _, seed := range []uint64{1, 2} {
 			once(t, time.Minute, seed, withClient(mysql.Options{}, func(*mysql.DB) { values[scan[string](connect(), "SELECT "+function)] = true }))

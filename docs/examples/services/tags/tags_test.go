@@ -32,7 +32,8 @@ func TestFirstStartIsReused(t *testing.T) {
 	reused := 0
 	faultline.Run(t, faultline.Options{Duration: time.Second, Seeds: 6}, func(w *faultline.World) {
 		db := mysql.Add(w, "db", mysql.Options{Migrations: "migrations"})
-		db.Populate("CREATE TABLE admins (id TEXT); INSERT INTO admins VALUES (UUID())")
+		db.Populate("CREATE TABLE admins (id TEXT, creator BIGINT); INSERT INTO admins VALUES (UUID(), CONNECTION_ID())")
+		db.ExpectNoRows("connection IDs never go back", "SELECT * FROM admins WHERE creator >= CONNECTION_ID()")
 		db.ExpectNoRows("there is one administrator", "SELECT COUNT(*) FROM admins HAVING COUNT(*) <> 1")
 		w.Command("app", ".").Ready(faultline.Listens(80))
 		if w.Saved("db") != nil {

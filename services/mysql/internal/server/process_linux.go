@@ -176,7 +176,8 @@ func CreateUser(user, from string) string {
 // Err returns why the server has exited, or nil while it runs.
 func (p *Process) Err() error { return p.err }
 
-// Seed seeds the random values of the server and of its future sessions.
+// Seed seeds the random values of the server and of its future sessions. The seed also chooses
+// the next connection ID.
 func (p *Process) Seed(seed uint64) {
 	p.seed = seed
 	p.call(request{Kind: seedRequest, Value: seed}, nil)

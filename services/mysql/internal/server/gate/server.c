@@ -184,8 +184,25 @@ void hook_server(void) {
 	is_about_to_commit(); // The first backtrace loads a library, which no fork should pay for.
 }
 
+// skip_connection_ids advances the counter of connection IDs. The counter never goes back, so a run
+// repeats no ID that an open session has or that a reused first start has stored.
+static void skip_connection_ids(uint16_t count) {
+	if (is_mariadb) {
+		*(uint64_t *)symbol("global_thread_id") += count;
+		return;
+	}
+	void *manager = *(void **)symbol("_ZN18Global_THD_manager11thd_managerE");
+	uint32_t (*take)(void *) = symbol("_ZN18Global_THD_manager17get_new_thread_idEv");
+	void (*release)(void *, uint32_t) = symbol("_ZN18Global_THD_manager17release_thread_idEj");
+	void (*set_next)(void *, uint32_t) = symbol("_ZN18Global_THD_manager21set_thread_id_counterEj");
+	uint32_t next = take(manager);
+	release(manager, next);
+	set_next(manager, next + count);
+}
+
 // seed_server renews what the server has derived from the time and the machine at its start.
 void seed_server(void) {
+	skip_connection_ids((uint16_t)random_state); // The state is still the seed.
 	*(time_t *)symbol("server_start_time") = time(NULL);
 	*(uint64_t *)symbol("uuid_value") += (uint32_t)draw(); // This is the counter of UUID_SHORT().
 	if (is_mariadb) {
