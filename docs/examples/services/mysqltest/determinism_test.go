@@ -1,10 +1,15 @@
 package mysqltest
 
 import (
+	"flag"
 	"fmt"
 	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -34,10 +39,9 @@ var contended = []string{
 var schemaChanges = []string{"TRUNCATE parts", "CREATE INDEX v ON items (v)", "ALTER TABLE items FORCE", "RENAME TABLE parts TO pieces"}
 
 // contend returns the setup of four clients with random statements and faults. It counts their errors.
-// Each value of server gets a server process of its own.
-func contend(server uint64, errs map[int]int) func(*faultline.World) {
+func contend(errs map[int]int) func(*faultline.World) {
 	return func(w *faultline.World) {
-		settings := map[string]string{"innodb_lock_wait_timeout": "1", "lock_wait_timeout": "1", "back_log": fmt.Sprint(50 + server)}
+		settings := map[string]string{"innodb_lock_wait_timeout": "1", "lock_wait_timeout": "1"}
 		mysql.Add(w, "db", mysql.Options{Schema: schema, Settings: settings, SlowStatements: true, TooManyConnections: true})
 		w.Faults(fault.Default().Only(fault.Delay)) // with any rule, the database has its own faults
 		for i := range 4 {
@@ -64,35 +68,86 @@ func contend(server uint64, errs map[int]int) func(*faultline.World) {
 	}
 }
 
-// Two servers get the same seeds in opposite orders. The hash of a trace covers every byte of every response.
+// TestSeedsRepeat passes these flags to the processes that it starts.
+var (
+	hashesFile = flag.String("repeat.hashes", "", "run the seeds in this process, and write their hashes to this `file`")
+	isBackward = flag.Bool("repeat.backward", false, "begin with the last seed")
+)
+
+// Two test processes run the same seeds at the same time, in opposite orders. Each has its own server
+// and its own settings of the Go runtime. The hash of a trace covers every byte of every response.
 func TestSeedsRepeat(t *testing.T) {
-	seeds := uint64(10)
-	if os.Getenv("THOROUGH") != "" {
+	faultline.ContinueSimulated(t)
+	seeds, isThorough := 10, os.Getenv("THOROUGH") != ""
+	if isThorough {
 		seeds = 300
 	}
-	errs := map[int]int{}
-	hashes := map[uint64]string{}
-	for i := range 2 * seeds {
-		seed, server := 1+min(i, 2*seeds-1-i), i/seeds
-		out := once(t, 8*time.Second, seed, contend(server, errs))
-		if out.Failure != nil {
-			t.Fatalf("seed %d: %v", seed, out.Failure)
-		}
-		hash := fmt.Sprint(out.Result.Hash)
-		if first, ok := hashes[seed]; ok && first != hash {
-			t.Errorf("seed %d has two traces", seed)
-		}
-		hashes[seed] = hash
+	if *hashesFile != "" {
+		writeHashes(t, seeds)
+		return
 	}
-	t.Logf("the errors, by number: %v", errs)
-	if errs[deadlock] == 0 || errs[broken] == 0 || errs[lockTimeout] == 0 && seeds > 100 {
-		t.Error("the runs lack deadlocks, lock timeouts or faults")
+	pass(t, func(*mysql.DB) {}) // it skips the test if the server is missing
+	if isThorough {
+		overload(t)
+	}
+	var forward, backward []string
+	var group sync.WaitGroup
+	group.Go(func() { forward = hashesOfProcess(t, "-repeat.backward=false", "GOMAXPROCS=1", "GOGC=10") })
+	group.Go(func() { backward = hashesOfProcess(t, "-repeat.backward=true", "GOMAXPROCS=8", "GOGC=400") })
+	group.Wait()
+	if len(forward) != seeds || len(backward) != seeds {
+		t.Fatalf("the processes report %d and %d of %d seeds", len(forward), len(backward), seeds)
+	}
+	for i := range seeds {
+		if forward[i] != backward[i] {
+			t.Errorf("seed %d has the traces %s and %s", i+1, forward[i], backward[i])
+		}
 	}
 }
 
-// faultline determinism runs this test in two processes.
-func TestContention(t *testing.T) {
-	faultline.Run(t, faultline.Options{Duration: 8 * time.Second, Seeds: 1}, contend(0, map[int]int{}))
+// overload keeps all processors but one busy until the test ends, so two processes must compete.
+func overload(t *testing.T) {
+	ctx := t.Context()
+	for range runtime.GOMAXPROCS(0) - 1 {
+		go func() {
+			for ctx.Err() == nil {
+			}
+		}()
+	}
+}
+
+// hashesOfProcess returns the hashes of a new test process, sorted by seed. It returns nil if that
+// process fails.
+func hashesOfProcess(t *testing.T, order string, env ...string) []string {
+	file := filepath.Join(t.TempDir(), "hashes")
+	cmd := exec.Command(must(os.Executable()), "-test.run=^TestSeedsRepeat$", "-repeat.hashes="+file, order)
+	cmd.Env = append(os.Environ(), env...)
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		t.Errorf("the process with %s fails: %v\n%s", order, err, out)
+		return nil
+	}
+	return strings.Fields(string(must(os.ReadFile(file))))
+}
+
+// writeHashes runs the seeds from 1 to a number, as the flags say.
+func writeHashes(t *testing.T, seeds int) {
+	errs, hashes := map[int]int{}, make([]string, seeds)
+	order := slices.All(hashes)
+	if *isBackward {
+		order = slices.Backward(hashes)
+	}
+	for i := range order {
+		out := once(t, 8*time.Second, uint64(i+1), contend(errs))
+		if out.Failure != nil {
+			t.Fatalf("seed %d: %v", i+1, out.Failure)
+		}
+		hashes[i] = fmt.Sprintf("%x", out.Result.Hash)
+	}
+	if errs[deadlock] == 0 || errs[broken] == 0 || errs[lockTimeout] == 0 && seeds > 100 {
+		t.Errorf("the runs lack deadlocks, lock timeouts or faults; the errors, by number: %v", errs)
+	}
+	must(0, os.WriteFile(*hashesFile, []byte(strings.Join(hashes, "\n")), 0o600))
 }
 
 func TestSeedsDiffer(t *testing.T) {
