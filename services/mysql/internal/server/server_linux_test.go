@@ -6,7 +6,9 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -35,6 +37,46 @@ func TestMissingServer(t *testing.T) {
 	t.Setenv("PATH", t.TempDir())
 	if _, err := Find(""); !errors.Is(err, errors.ErrUnsupported) || !strings.Contains(err.Error(), "apt-get install") {
 		t.Errorf("got %v", err)
+	}
+}
+
+// The server ignores the option file in its home directory, opens no port, and has its own data.
+func TestServerIsPrivate(t *testing.T) {
+	in := installed(t)
+	t.Log("the server is", in.program)
+	dir := must(newDirectory())
+	defer dir.Remove()
+	must(0, os.WriteFile(filepath.Join(dir.Dir, ".my.cnf"), []byte("[mysqld]\nwait_timeout=77\n"), 0o600))
+	p := must(in.launch(dir, must(readImage(filepath.Join(in.cache, "data"), nil)), nil))
+	defer p.Close()
+	c := must(p.connectAs("root", ""))
+	got := must(c.Query("SELECT @@wait_timeout, @@skip_networking, @@datadir")).Rows[0]
+	if want := []string{"28800", "1", dir.Data() + "/"}; !slices.Equal(got, want) {
+		t.Errorf("the server has the settings %q, want %q", got, want)
+	}
+}
+
+// A user without privileges and with an empty cache can start a server.
+func TestOrdinaryUser(t *testing.T) {
+	if os.Geteuid() != 0 {
+		t.Skip("all tests run as an ordinary user")
+	}
+	if os.Getenv("THOROUGH") == "" {
+		t.Skip("set THOROUGH=1")
+	}
+	in := installed(t)
+	const nobody = 65534
+	home := must(os.MkdirTemp("/tmp", "faultline-user-")) // only root can enter t.TempDir
+	defer func() { _ = os.RemoveAll(home) }()
+	binary := filepath.Join(home, "server.test")
+	must(0, os.WriteFile(binary, must(os.ReadFile(must(os.Executable()))), 0o700))
+	must(0, errors.Join(os.Chown(binary, nobody, nobody), os.Chown(home, nobody, nobody)))
+	child := exec.Command(binary, "-test.v", "-test.run=^TestServerIsPrivate$")
+	child.Dir, child.Env = home, []string{"HOME=" + home, "PATH=" + filepath.Dir(in.program) + ":/usr/bin:/bin"}
+	child.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: nobody, Gid: nobody}}
+	out, err := child.CombinedOutput()
+	if err != nil || !strings.Contains(string(out), "--- PASS") || !strings.Contains(string(out), in.program) {
+		t.Errorf("the user cannot start %s: %v\n%s", in.program, err, out)
 	}
 }
 
