@@ -33,6 +33,7 @@ type handler struct {
 	transactions  int64
 	schemaChanges int
 	deadlocks     int
+	fixed         *fixedSettings // nil until a request hides its statements
 }
 
 // These are typical CPU times of the real server.

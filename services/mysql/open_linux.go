@@ -1,6 +1,7 @@
 package mysql
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -137,7 +138,7 @@ func (c *snapshotCache) fork(node string, opt Options, settings []string, source
 			return nil, err
 		}
 		defer p.Close()
-		if err := applySchema(p, opt, scripts); err != nil {
+		if err := applyCheckedSchema(p, opt, scripts); err != nil {
 			return nil, err
 		}
 		return p.Freeze()
@@ -159,6 +160,18 @@ func (c *snapshotCache) forkOf(key snapshotKey, create func() (*server.Snapshot,
 	}
 	c.entries = append(c.entries, entry)
 	return entry.Fork()
+}
+
+// applyCheckedSchema applies a schema, and refuses it if it has done something that is not simulated.
+func applyCheckedSchema(p *server.Process, opt Options, scripts []sqlnode.Script) error {
+	before, err := readFixedSettings(p)
+	if err == nil {
+		err = applySchema(p, opt, scripts)
+	}
+	if err != nil {
+		return err
+	}
+	return cmp.Or(before.refuseChange(p, "the schema"), refuseEvents(p))
 }
 
 func applySchema(p *server.Process, opt Options, scripts []sqlnode.Script) error {

@@ -26,11 +26,12 @@ type session struct {
 	isAtEnd bool   // the client has sent everything
 	delayed []byte // a statement that reaches the backend when the timer fires
 
-	isLoggedIn   bool
-	conversation wire.Conversation
-	transaction  int64 // the number of the current transaction; 0 outside of one
-	isRunning    bool  // the trace has the start of a statement, but not its end
-	hasCommitted bool  // that statement has committed a transaction
+	isLoggedIn      bool
+	conversation    wire.Conversation
+	transaction     int64 // the number of the current transaction; 0 outside of one
+	hidesStatements bool  // see the function of that name
+	isRunning       bool  // the trace has the start of a statement, but not its end
+	hasCommitted    bool  // that statement has committed a transaction
 }
 
 // identity describes the session for the trace.
@@ -95,6 +96,9 @@ func (s *session) beginCommand(p wire.Packet) {
 	err := refuseUnsupported(c.SQL())
 	if feature := c.Unsupported(); feature != "" {
 		err = notSimulated(feature, "a command of "+s.conn.Remote())
+	}
+	if s.hidesStatements = c.Runs() && hidesStatements(c.SQL()); err == nil && s.hidesStatements && s.db.fixed == nil {
+		s.db.fixed, err = readFixedSettings(s.db.server)
 	}
 	switch {
 	case err != nil:
@@ -181,6 +185,9 @@ func (s *session) afterTurn(before server.State) {
 			s.transaction = 0
 		}
 		s.isRunning, s.hasCommitted = false, false
+		if s.hidesStatements && s.db.fixed != nil {
+			s.db.check(s.db.fixed.refuseChange(s.db.server, quoteSQL(s.conversation.SQL())))
+		}
 	}
 	if commits {
 		s.db.node.Point(AfterCommit)

@@ -52,7 +52,7 @@ func unsupportedFeature(statement string) string {
 		return ""
 	}
 	for _, setting := range globalSetting.FindAllStringSubmatch(statement, -1) {
-		if name := server.SettingName(setting[1]); server.IsFixed(name) || name == "max_connections" {
+		if name := server.SettingName(setting[1]); isFixed(name) {
 			return "a change of " + name
 		}
 	}

@@ -204,3 +204,23 @@ func TestMigrateCannotCreateAnEvent(t *testing.T) {
 		t.Errorf("the setup ends with %v", err)
 	}
 }
+
+func TestHiddenChangeOfASettingIsRefused(t *testing.T) {
+	const change, want = "SET GLOBAL innodb_stats_auto_recalc = 1", "not simulated: a change of innodb_stats_auto_recalc"
+	out := once(t, time.Minute, 1, withClient(mysql.Options{}, func(*mysql.DB) {
+		a := connect()
+		a.exec("PREPARE p FROM '" + change + "'")
+		a.try("EXECUTE p")
+	}))
+	if got := fmt.Sprint(out.Failure); !strings.Contains(got, want) {
+		t.Errorf("dynamic SQL ends with %s, want %s", got, want)
+	}
+	opt := mysql.Options{Migrate: func(ctx context.Context, dsn string) error {
+		pool := must(sql.Open("mysql", dsn))
+		must(pool.ExecContext(ctx, change))
+		return pool.Close()
+	}}
+	if _, err := faultline.Once(faultline.Options{}, 1, withClient(opt, func(*mysql.DB) {})); !strings.Contains(fmt.Sprint(err), want) {
+		t.Errorf("the migration ends with %v, want %s", err, want)
+	}
+}
