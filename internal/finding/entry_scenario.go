@@ -23,7 +23,7 @@ const Corrupt = "corrupt"
 
 // Covers reports whether an accepted cause explains a failure, and has all that is wrong in it.
 func (c Cause) Covers(other Cause) bool {
-	switch {
+	switch other = c.viewOf(other); {
 	case !c.Explains(other):
 		return false
 	case c.Root != "":
@@ -40,6 +40,16 @@ func (c Cause) Covers(other Cause) bool {
 	return agree(c.Fields, other.Fields) && (c.hasPromise(other.Promise) || c.isAlwaysWrong())
 }
 
+// viewOf returns a failure in the form that it had when an entry was written.
+func (c Cause) viewOf(failure Cause) Cause {
+	if failure.HadNoFields && c.lacksFields() {
+		failure.Fields, failure.Deviations, failure.Outage = nil, nil, ""
+	}
+	return failure
+}
+
+func (c Cause) lacksFields() bool { return c.IsOfFields() && len(c.Fields) == 0 }
+
 // IsBroadFor reports whether an entry that covers a failure would also cover the opposite harm,
 // other fields, or another error of the program.
 func (c Cause) IsBroadFor(failure Cause) bool {
@@ -47,13 +57,13 @@ func (c Cause) IsBroadFor(failure Cause) bool {
 		return false
 	}
 	hasOpposite := func(d kernel.Deviation) bool { return d.How != Changed && c.leavesOpen(d) }
-	lacksFields := c.IsOfFields() && len(c.Fields) == 0 && len(failure.Deviations) > 0
-	return lacksFields || c.Error == "" && failure.Error != "" || slices.ContainsFunc(failure.Deviations, hasOpposite)
+	return c.lacksFields() && failure.HadNoFields || c.Error == "" && failure.Error != "" ||
+		slices.ContainsFunc(failure.Deviations, hasOpposite)
 }
 
 // With returns a cause that also covers another failure of its finding.
 func (c Cause) With(other Cause) Cause {
-	if len(c.Unsynced) > 0 {
+	if other = c.viewOf(other); len(c.Unsynced) > 0 {
 		c.Unsynced = union(c.Unsynced, other.Unsynced)
 	}
 	if !overlap(c.Steps, other.Steps) && !c.isAlwaysWrong() {

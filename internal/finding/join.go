@@ -83,8 +83,9 @@ func (c Cause) hasLocationOf(other Cause) bool {
 
 // These words begin the lines of [Cause.Evidence] that are no items of [Cause.Code].
 const (
-	damageKey = "harm: "
-	placeKey  = "place: "
+	damageKey   = "harm: "
+	placeKey    = "place: "
+	noFieldsKey = "had no fields"
 )
 
 // Evidence returns what groups a cause beside its [Cause.Signature], with one key on each line.
@@ -97,6 +98,9 @@ func (c Cause) Evidence() string {
 	for _, place := range c.Places {
 		keys = append(keys, placeKey+place)
 	}
+	if c.HadNoFields {
+		keys = append(keys, noFieldsKey)
+	}
 	return strings.Join(keys, "\n")
 }
 
@@ -107,6 +111,8 @@ func (c *Cause) AddEvidence(text string) {
 			c.Damage = Damage(damage)
 		} else if place, ok := strings.CutPrefix(key, placeKey); ok {
 			c.Places = append(c.Places, place)
+		} else if key == noFieldsKey {
+			c.HadNoFields = true
 		} else if key != "" {
 			c.Code = append(c.Code, key)
 		}

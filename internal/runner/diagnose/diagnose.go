@@ -154,6 +154,7 @@ func Symptoms(x *run.Result) finding.Cause {
 		c.Outage = stableOutage(b.Outage, report.FileOf)
 	}
 	c.Promise, c.IsLost, c.Fields = b.Promise, b.IsLost, slices.Compact(slices.Sorted(slices.Values(b.Fields)))
+	c.HadNoFields = b.Stored != nil && len(b.Stored.Fields) == 0 && b.Stored.Outage == "" && (len(b.Fields) > 0 || b.Outage != "")
 	c.Deviations = slices.SortedFunc(slices.Values(b.Deviations), func(a, b kernel.Deviation) int {
 		return cmp.Or(cmp.Compare(a.Field, b.Field), cmp.Compare(a.How, b.How))
 	})
