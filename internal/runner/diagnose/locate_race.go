@@ -35,13 +35,14 @@ func (f *Failed) locateRace(try triage.Try, full *run.Result, all accesses) {
 	held, _ := lastStrike(full)
 	isHeld := len(held.stack) > 0
 	usesStorage := slices.ContainsFunc(all.ofBlamedSteps(full), func(a access) bool { return len(a.Objects) > 0 })
-	failed, hasFailed := all.ofBlamedSteps(full).last(func(a access) bool { return a.isWrite() && a.err != "" })
+	latest, _ := all.last(func(a access) bool { return isHeld && a.at <= held.at && a.sharesCallerWith(held.stack) })
+	lastWrite, _ := all.last(func(a access) bool { return a.isWrite() && a.by == latest.by })
 	switch {
-	case all.isWithinFileWrite(held):
+	case isHeld && all.isWithinFileWrite(held):
 		f.pointAt(held.stack[0], finding.Overtaken)
-	case hasFailed: // The step has gone on after that error.
-		f.Location = all.locationOf(failed.lines, finding.FailedStatement)
 	case isHeld && f.Cause.Damage == finding.DirtyRead && f.locateGap(all, held, finding.Overtaken):
+	case lastWrite.err != "": // The step has neither repeated that write nor made another.
+		f.Location = all.locationOf(lastWrite.lines, finding.FailedStatement)
 	case (!isHeld || !usesStorage) && f.locateInMemory(try, full, all):
 	case isHeld:
 		f.Location = all.locationOf(held.stack, finding.Overtaken)

@@ -153,10 +153,10 @@ func (f *Failed) blame(losses []loss, full *run.Result) {
 	}
 }
 
-// hasSynced reports whether a node has synced any file or directory in a recorded run.
+// hasSynced reports whether the program of a node has synced any file or directory in a recorded run.
 func hasSynced(full *run.Result, node string) bool {
 	for r := range full.Sim().Records() {
-		if r.Node == node && strings.HasPrefix(r.Kind, "disk/sync") {
+		if _, isOfProgram := fact.By.Of(&r); isOfProgram && r.Node == node && strings.HasPrefix(r.Kind, "disk/sync") {
 			return true
 		}
 	}

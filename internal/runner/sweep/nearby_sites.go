@@ -17,7 +17,7 @@ import (
 // These runs near a recorded schedule come from a survey of today's calls. They have the names under
 // which the search of call sites makes them, so that search need not repeat them.
 
-// atSameSite returns the runs that have a schedule's fault at each call of the same functions. It
+// atSameSite returns the runs that have a schedule's fault at the calls of the same functions. It
 // returns nil unless the schedule needs only that fault, and the search of a scenario still has it.
 func (s *Sweep) atSameSite(t *testing.T, j job) (list []job) {
 	t.Helper()
@@ -29,15 +29,17 @@ func (s *Sweep) atSameSite(t *testing.T, j job) (list []job) {
 	if survey == nil {
 		return nil
 	}
-	if _, isThere := survey.Trial(id); !isThere {
+	own, isThere := survey.Trial(id)
+	if !isThere {
 		return nil
 	}
+	list = append(list, j.withFaultOf(own))
 	site := strings.TrimSuffix(id, path.Ext(id)) + "." // The number of the call follows.
 	for round, hasMore := 0, true; hasMore && round < pins.NearbyCalls; round++ {
 		var trials []fault.Trial
 		trials, hasMore = survey.Trials(round, nil)
 		for _, trial := range trials {
-			if strings.HasPrefix(trial.Fault.ID, site) && (round == 0 || j.blames(trial)) {
+			if strings.HasPrefix(trial.Fault.ID, site) && (round == 0 || j.blames(trial) || !j.blames(own)) {
 				list = append(list, j.withFaultOf(trial))
 			}
 		}

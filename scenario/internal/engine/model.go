@@ -35,8 +35,9 @@ type model struct {
 	keyWorkOfRun  time.Duration         // of the keys and password hashes in that run, which later runs reuse
 	steps         []stepModel
 	reads         []readModel
-	trials        []*trial    `shared:"-"`
-	old           *oldRelease // nil without Scenario.UpgradeFrom
+	trials        []*trial           `shared:"-"`
+	attempts      map[uint64]attempt `shared:"-"` // see attemptsByKey
+	old           *oldRelease        // nil without Scenario.UpgradeFrom
 
 	secondReplicas []string // for each read that is a Go function, the other node that it can reach
 	routes         []string // the routes of fakes that have a list of their own, such as "pay.example.com/charges"

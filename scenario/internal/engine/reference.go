@@ -61,7 +61,9 @@ func (r *runner) referenceFor(t *trial, s judge.Sequence) *judge.Reference {
 
 // sample makes one reference run of a sequence. The run keeps reading until the state rests.
 func (r *runner) sample(of judge.Sequence, v variation, pace judge.Pace, restTime time.Duration) *judge.Sample {
-	w := &watch{Sample: judge.Sample{Pace: pace}, skipsReads: r.model.skipsReads}
+	// Only the listed order has shown that changes need timers. So one run of a thorough reference does not rely on that.
+	mustReadAll := r.model.changesNeedTimers && v.number == modelRuns+thoroughSamples-1
+	w := &watch{Sample: judge.Sample{Pace: pace}, skipsReads: r.model.skipsReads && !mustReadAll}
 	if r.fillSample(w, of, v, restTime); w.hasMissedChange {
 		w = &watch{Sample: judge.Sample{Pace: pace}}
 		r.fillSample(w, of, v, restTime)

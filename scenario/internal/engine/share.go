@@ -45,6 +45,7 @@ func (r *runner) obtainModel() (err error) {
 	}
 	if err == nil && m.failure == nil && r.broken == nil {
 		m.trials = listTrials(m)
+		m.attempts = attemptsByKey(m.trials)
 	}
 	return err
 }

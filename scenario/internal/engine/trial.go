@@ -178,15 +178,19 @@ func (m *model) attemptIn(s *fault.Schedule) (_ attempt, ok bool) {
 	if !isTrial(s) {
 		return attempt{}, false
 	}
-	key := s.Choices[slices.IndexFunc(s.Choices, choice.IsTrial)].Of
-	for _, t := range m.trials {
-		for _, a := range t.attempts() {
-			if a.choice().Of == key {
-				return a, true
-			}
+	a, ok := m.attempts[s.Choices[slices.IndexFunc(s.Choices, choice.IsTrial)].Of]
+	return a, ok
+}
+
+// attemptsByKey returns the attempts of some trials by the keys of their choices.
+func attemptsByKey(trials []*trial) map[uint64]attempt {
+	all := map[uint64]attempt{}
+	for _, t := range slices.Backward(trials) { // Of equal keys, the first counts.
+		for _, a := range slices.Backward(t.attempts()) {
+			all[a.choice().Of] = a
 		}
 	}
-	return attempt{}, false
+	return all
 }
 
 // plannedRun is a run of a trial.

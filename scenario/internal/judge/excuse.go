@@ -160,7 +160,7 @@ func (j *judge) remarkOnExpiry(at checkpoint) {
 	}
 }
 
-// excusesEmptyRead reports whether a read shows no data, just like its failure before its rival.
+// excusesEmptyRead reports whether a read shows no data, just like its server error before its rival.
 func (j *judge) excusesEmptyRead(r singleRead) bool {
 	ends := j.reference(r.before, Quick).ends
 	if r.step == nil || len(ends) == 0 {
@@ -169,7 +169,7 @@ func (j *judge) excusesEmptyRead(r singleRead) bool {
 	before, got := ends[0].Answers[r.Index], r.Reading.State.Answers[r.Index]
 	isOtherThanItems := func(d state.Difference) bool { return !d.OnlyLacksItems() }
 	isEmptyList := r.Answer.OK() && hasNoValue(got.Value) && !slices.ContainsFunc(j.diff(r.Reading, r.after), isOtherThanItems)
-	if before.IsOutage && isEmptyList || before.Problem != "" && r.Answer.Reason == NotFound {
+	if before.IsOutage && (isEmptyList || r.Answer.Reason == NotFound) {
 		j.tolerate(emptyCollection, r.Answer.Request, j.Steps[r.step.Index].Name)
 		return true
 	}

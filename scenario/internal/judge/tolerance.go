@@ -149,10 +149,10 @@ var tolerances = [...]struct {
 		format:   "%s can show a part of what %s is removing",
 	},
 	emptyCollection: {
-		what:     "A read fails before a step. During that step it finds no item, or its server error gives way to an empty list.",
+		what:     "A read gets a server error before a step. During that step it finds no item, or an empty list.",
 		reason:   "The first write often creates its table or its directory.",
 		severity: Note,
-		format:   "%s can find nothing while %s runs, although it fails otherwise before that step",
+		format:   "%s can find nothing while %s runs, and gets a server error before that step",
 	},
 	fallback: {
 		what:     "A fault makes a read succeed with a wrong response.",

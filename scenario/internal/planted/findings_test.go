@@ -251,3 +251,25 @@ func TestEntryOfASuccessWithoutEffectHasItsFields(t *testing.T) {
 		}
 	}
 }
+
+// Two lines make two changes. One decision, never to sync, loses both.
+func TestProgramThatNeverSyncsIsOneFinding(t *testing.T) {
+	service{
+		faults: []fault.Kind{fault.PowerLoss},
+		routes: func(a *app) {
+			a.change("POST /file", func() { must(os.WriteFile("file", nil, 0o600)) })
+			a.change("POST /folder", func() { must(errors.Join(os.RemoveAll("file"), os.MkdirAll("/folder", 0o700))) })
+			a.show("GET /", func() any {
+				_, ofFile := os.Stat("file")
+				_, ofFolder := os.Stat("/folder")
+				return object{"file": ofFile == nil, "folder": ofFolder == nil}
+			})
+		},
+		steps: func(_ *scenario.Scenario, api *scenario.API) {
+			api.Step("POST /file", "")
+			api.Step("POST /folder", "")
+			api.Read("GET /")
+		},
+		bug: `also: .*was not synced(?s:.*): 1 finding in`,
+	}.expectBug(t)
+}

@@ -451,6 +451,13 @@ void exit(int code) {
 	_exit(code);
 }
 
+// After a PANIC, the client must still get the error.
+void abort(void) {
+	if (gate >= 0) send_frames();
+	REAL(abort)();
+	_exit(2);
+}
+
 #ifndef __GLIBC__
 typedef int __itimer_which_t;
 #endif
