@@ -21,6 +21,7 @@ import (
 // request is what a worker is asked to do. It has a run or a candidate.
 type request struct {
 	Run        string            `json:",omitempty"` // as FAULTLINE_SEED takes it; the reply is a verdict
+	Kind       search.Kind       `json:",omitempty"` // of that run; it decides which work counts
 	TraceFile  string            `json:",omitempty"` // receives the trace of the run
 	Processors int               `json:",omitempty"` // GOMAXPROCS for the run; 0 for the default
 	Sites      *run.AtSites      `json:",omitempty"` // the faults that the run names, in the search of call sites
@@ -98,7 +99,7 @@ func (w *worker) answer(r request) any {
 	}
 	w.t.Run("seed", func(t *testing.T) {
 		if r.TraceFile == "" {
-			v = w.judge(t, &search.Run{Name: of, Sites: r.Sites, KnownSites: r.KnownSites})
+			v = w.judge(t, &search.Run{Kind: r.Kind, Name: of, Sites: r.Sites, KnownSites: r.KnownSites})
 		} else if err := w.saveTrace(t, of, r.TraceFile); err != nil {
 			w.t.Fatal(err)
 		}

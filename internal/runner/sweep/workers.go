@@ -178,7 +178,7 @@ func (w *workers) callFor(r *search.Run, p *pool.Worker) callAhead {
 		delete(w.displaced, name)
 		return callAhead{name, call}
 	}
-	next := request{Run: name, Sites: r.Sites, KnownSites: r.KnownSites, Processors: w.processors}
+	next := request{Run: name, Kind: r.Kind, Sites: r.Sites, KnownSites: r.KnownSites, Processors: w.processors}
 	return callAhead{name, w.send(p, next)}
 }
 
