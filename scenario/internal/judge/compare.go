@@ -133,7 +133,9 @@ func (j *judge) maskFor(got *Reading, ref *Reference) *state.Mask {
 func (j *judge) nearest(got *Reading, ref *Reference) (nearest []state.Difference) {
 	due := slices.DeleteFunc(slices.Clone(ref.stages), func(s stage) bool { return !s.isDue(got) })
 	for i, s := range due {
-		if d := j.maskFor(got, ref).Diff(got.State, s.state); i == 0 || len(d) < len(nearest) {
+		d := j.maskFor(got, ref).Diff(got.State, s.state)
+		isMisleading := len(d) > 0 && got.Age < s.sentLateBy // That run's delay may have caused the differences.
+		if i == 0 || len(d) < len(nearest) && !isMisleading {
 			nearest = d
 		}
 		if len(nearest) == 0 {

@@ -62,6 +62,8 @@ type stage struct {
 	isFinal      bool
 	isUnfinished bool // it is right only for a racing read, or for a job that has failed; see Spec.Allowed
 
+	sentLateBy time.Duration // the age at which a late run had sent its steps; 0 for other runs
+
 	changed   state.Field   // by itself, to reach this stage
 	usualAge  time.Duration // before which that has not happened; 0 for the first stage
 	expired   []state.Field // in these fields, time has taken back the effect of a step
@@ -166,7 +168,7 @@ func (r *Reference) addStages(sample *Sample, usual *Reading, earlier []*state.S
 	}
 	previous, current := sample.Readings[0], stage{isHurried: sample.Pace == Hurried}
 	if sample.Pace == Late {
-		previous = usual
+		previous, current.sentLateBy = usual, sample.SentBy
 	}
 	for _, reading := range sample.Readings {
 		var changed []state.Field
