@@ -42,14 +42,15 @@ type Plan struct {
 	rowWork        time.Duration
 	reserved       time.Duration // see row.leaves
 	runs           map[Strategy]int
-	enumeratedWork time.Duration // of the first seed, the call sites and the trials
+	work           map[Strategy]time.Duration // of those runs
+	enumeratedWork time.Duration              // of the first seed, the call sites and the trials
 	dropped        []Kind
 	isCut          bool // the driver has ended the row
 	proposed       *Run // nil before Next
 }
 
 func newPlan(budget time.Duration, rows []row) *Plan {
-	p := &Plan{budget: budget, rows: rows, isPaid: map[string]bool{}, runs: map[Strategy]int{}}
+	p := &Plan{budget: budget, rows: rows, isPaid: map[string]bool{}, runs: map[Strategy]int{}, work: map[Strategy]time.Duration{}}
 	p.enter(0)
 	return p
 }
@@ -102,6 +103,7 @@ func (p *Plan) Learn(o *Outcome) {
 	}
 	p.row().strategy.Learn(o)
 	p.runs[p.row().strategy]++
+	p.work[p.row().strategy] += o.Work
 	if r := p.proposed; r != nil && (r.Kind == AtSites || r.Kind == Race || r.Kind == Random && r.Index == 0) {
 		p.enumeratedWork += o.Work
 	}
@@ -140,6 +142,18 @@ func (p *Plan) Waiting() int {
 		return s.waiting()
 	}
 	return 0
+}
+
+// Affordable estimates how many of the waiting runs the current row will make before its work is spent.
+func (p *Plan) Affordable() int {
+	r := p.row()
+	made := p.runs[r.strategy]
+	if made == 0 {
+		return p.Waiting()
+	}
+	perRun := max(p.work[r.strategy]/time.Duration(made), 1)
+	paid := int(min(max(p.left(), 0)/perRun+1, math.MaxInt32))
+	return min(p.Waiting(), max(paid, r.least-made))
 }
 
 // Ahead returns the nth of the runs that are waiting, from 0.

@@ -160,7 +160,7 @@ func (w *workers) feed(plan *search.Plan) {
 			w.repeat = w.send(p, request{Run: w.lead.job.run.String()})
 		case w.wantsTrial(plan.Waiting() - len(w.ahead)):
 			w.trial = w.send(p, request{Run: w.lead.job.run.String(), Processors: w.share})
-		case len(w.ahead) < min(plan.Waiting(), seedsAhead):
+		case len(w.ahead) < min(plan.Affordable(), seedsAhead):
 			w.ahead = append(w.ahead, w.callFor(plan.Ahead(len(w.ahead)), p))
 		default:
 			return
