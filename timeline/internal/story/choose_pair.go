@@ -168,7 +168,8 @@ func (p *pair) placeOf(e *entry) fault.Place {
 // frames reports whether an entry is the request of a side, or its call or its result if the side is a function.
 func (p *pair) frames(e *entry) bool {
 	isOwn := e.Kind == artifact.StepAction && e.Goroutine == "" && len(e.lines) == 0 || e.isHTTP
-	return isOwn && (e.role == primary || e.invokes) && e.Node == phrase.ScenarioClient && p.isSide(e.flow)
+	isAct := e.invokes && e.role == required // See [clientReader.readAct].
+	return isOwn && (e.role == primary || isAct) && e.Node == phrase.ScenarioClient && p.isSide(e.flow)
 }
 
 // choose returns the entries that tell the race, and counts the calls and the decisions of
