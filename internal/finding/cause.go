@@ -53,6 +53,7 @@ type Cause struct {
 	Damage     Damage
 	Places     []string // stand for the location; failures with a common place have the same location
 	Race       string   // names the pair and its wrong outcome, whichever side was held up
+	HadSignal  bool     // SIGTERM was a side of its race
 	StaleAfter []string // has the writes that have left the cache behind a wrong field stale
 }
 

@@ -17,7 +17,22 @@ func GroupCauses[T any](items []T, causeOf func(T) Cause) [][]T {
 		return (c.isVague() || len(c.Unsynced) > 0) && slices.ContainsFunc(items, isBetter)
 	}
 	groups := Group(items, func(a, b T) bool { return causeOf(a).Joins(causeOf(b)) && !isLeaf(causeOf(a)) })
-	return joinDirections(groups, causeOf)
+	return joinMissingDrain(joinDirections(groups, causeOf), causeOf)
+}
+
+// joinMissingDrain adds the writes that only a shutdown loses to the finding of a missing drain. A
+// handler that ignores the error of a closed database reports a success where others fail.
+func joinMissingDrain[T any](groups [][]T, causeOf func(T) Cause) (joined [][]T) {
+	dropsRequests := func(group []T) bool { return causeOf(group[0]).Promise == Drains }
+	isOther := func(item T) bool { return !causeOf(item).HadSignal || causeOf(item).Damage != LostWrite }
+	for _, group := range groups {
+		if i := slices.IndexFunc(joined, dropsRequests); i >= 0 && !slices.ContainsFunc(group, isOther) {
+			joined[i] = append(joined[i], group...)
+		} else {
+			joined = append(joined, group)
+		}
+	}
+	return joined
 }
 
 // joinDirections merges two groups if one of them has only races that the other has too, with the

@@ -138,7 +138,7 @@ func (f *Failed) needsItsFault() bool {
 // Symptoms returns as much of a cause as a failed run of a scenario shows without replays. Its trigger is the harshest
 // thing that has happened in the run.
 func Symptoms(x *run.Result) finding.Cause {
-	c := finding.Cause{Trigger: harshest(x), Damage: damageOf(x.Failure)}
+	c := finding.Cause{Trigger: harshest(x), Damage: damageOf(x.Failure), HadSignal: x.Scenario.HasSignaled}
 	b := failure.KeyOf(x.Failure).Breach
 	switch {
 	case isWritten(x.Failure):
