@@ -120,6 +120,9 @@ func (c Cause) hasOutageOf(other Cause) bool {
 	return c.Outage == other.Outage && (c.Error == "" || c.Error == other.Error) && (c.Exit == "" || c.Exit == other.Exit)
 }
 
+// LacksDrain reports whether a shutdown has dropped a request. The message follows that promise.
+func (c Cause) LacksDrain() bool { return strings.HasPrefix(c.Promise, Drains) }
+
 // NeedsError reports whether the cause is an outage that only the program's own error identifies.
 func (c Cause) NeedsError() bool {
 	return c.Outage != "" && (c.Damage == Outage || c.Damage == FailedStart)

@@ -23,7 +23,7 @@ func GroupCauses[T any](items []T, causeOf func(T) Cause) [][]T {
 // joinMissingDrain adds the writes that only a shutdown loses to the finding of a missing drain. A
 // handler that ignores the error of a closed database reports a success where others fail.
 func joinMissingDrain[T any](groups [][]T, causeOf func(T) Cause) (joined [][]T) {
-	dropsRequests := func(group []T) bool { return causeOf(group[0]).Promise == Drains }
+	dropsRequests := func(group []T) bool { return causeOf(group[0]).LacksDrain() }
 	isOther := func(item T) bool { return !causeOf(item).HadSignal || causeOf(item).Damage != LostWrite }
 	for _, group := range groups {
 		if i := slices.IndexFunc(joined, dropsRequests); i >= 0 && !slices.ContainsFunc(group, isOther) {

@@ -3,7 +3,7 @@ package finding
 import "testing"
 
 func TestMissingDrainTakesInItsLostWrites(t *testing.T) {
-	drain := Cause{Trigger: Shutdown, Promise: Drains, Outage: "the shutdown", Damage: BadShutdown, HadSignal: true}
+	drain := Cause{Trigger: Shutdown, Promise: Drains + ": app drops a request", Outage: "the shutdown", Damage: BadShutdown, HadSignal: true}
 	lost := func(step string, hadSignal bool) Cause {
 		return Cause{
 			Trigger: Kill, Promise: isWhole, IsLost: true, Damage: LostWrite,

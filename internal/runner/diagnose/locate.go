@@ -96,7 +96,7 @@ func (f *Failed) locateWait(outage string) bool {
 	}
 	f.pointAt(place, finding.Blocks)
 	switch {
-	case f.Cause.Promise == finding.Drains:
+	case f.Cause.LacksDrain():
 		f.Location.At.Role = finding.HandlesSignal
 	case f.Cause.Damage == finding.BadShutdown:
 		f.Location.At.Role = finding.Waits
