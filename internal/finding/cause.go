@@ -120,7 +120,8 @@ func (c Cause) hasOutageOf(other Cause) bool {
 	return c.Outage == other.Outage && (c.Error == "" || c.Error == other.Error) && (c.Exit == "" || c.Exit == other.Exit)
 }
 
-// LacksDrain reports whether a shutdown has dropped a request. The message follows that promise.
+// LacksDrain reports whether a shutdown has dropped a request. The promise of such a cause
+// ends with the message of its failure.
 func (c Cause) LacksDrain() bool { return strings.HasPrefix(c.Promise, Drains) }
 
 // NeedsError reports whether the cause is an outage that only the program's own error identifies.

@@ -1,6 +1,7 @@
 package mysql
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -45,7 +46,8 @@ func (f *fixedSettings) currentValues(p *server.Process) ([]string, error) {
 	return slices.Concat(rows...), err
 }
 
-// refuseChange returns an error if the server now has other values. use says what has run meanwhile.
+// refuseChange returns an error if the server now has other values, or an extension.
+// use says what has run meanwhile.
 func (f *fixedSettings) refuseChange(p *server.Process, use string) error {
 	values, err := f.currentValues(p)
 	for i, value := range values {
@@ -53,7 +55,7 @@ func (f *fixedSettings) refuseChange(p *server.Process, use string) error {
 			return notSimulated("a change of "+f.names[i], use)
 		}
 	}
-	return err
+	return cmp.Or(err, refuseExtensions(p, use))
 }
 
 // refuseEvents returns an error if the server has a scheduled event. A dump of MariaDB's own tables
@@ -64,6 +66,32 @@ func refuseEvents(p *server.Process) error {
 		return notSimulated("the event scheduler", "the event "+strconv.Quote(events[0][0]))
 	}
 	return err
+}
+
+// refuseExtensions returns an error if some statement has tried to load code or to clone a server.
+func refuseExtensions(p *server.Process, use string) error {
+	features := map[string]string{"Com_create_udf": "a plugin", "Com_install_component": "a plugin", "Com_clone": "replication"}
+	counters, err := queryAlone(p, "SHOW GLOBAL STATUS WHERE Variable_name IN ('Com_create_udf', 'Com_install_component', 'Com_clone')")
+	for _, counter := range counters {
+		if counter[1] != "0" {
+			return notSimulated(features[counter[0]], use)
+		}
+	}
+	return err
+}
+
+// refuseStoredChanges returns an error if a trigger or a function would change a fixed setting. Any
+// statement can run such code.
+func refuseStoredChanges(p *server.Process) error {
+	stored, err := queryAlone(p, `SELECT trigger_name, action_statement FROM information_schema.triggers WHERE trigger_schema <> 'sys'`)
+	functions, other := queryAlone(p, `SELECT routine_name, routine_definition FROM information_schema.routines
+		WHERE routine_type = 'FUNCTION' AND routine_schema <> 'sys'`)
+	for _, code := range append(stored, functions...) {
+		if feature := changeOfSetting(strings.Join(sqltext.BareMySQL(code[1]), "; ")); feature != "" {
+			return notSimulated(feature, strconv.Quote(code[0]))
+		}
+	}
+	return cmp.Or(err, other)
 }
 
 func queryAlone(p *server.Process, sql string) (rows [][]string, _ error) {

@@ -171,7 +171,7 @@ func applyCheckedSchema(p *server.Process, opt Options, scripts []sqlnode.Script
 	if err != nil {
 		return err
 	}
-	return cmp.Or(before.refuseChange(p, "the schema"), refuseEvents(p))
+	return cmp.Or(before.refuseChange(p, "the schema"), refuseEvents(p), refuseStoredChanges(p))
 }
 
 func applySchema(p *server.Process, opt Options, scripts []sqlnode.Script) error {

@@ -48,9 +48,16 @@ func unsupportedFeature(statement string) string {
 			return u.feature
 		}
 	}
-	if !strings.HasPrefix(statement, "SET ") {
+	if !strings.HasPrefix(statement, "SET ") && !strings.HasPrefix(statement, "CREATE ") {
 		return ""
 	}
+	return changeOfSetting(statement)
+}
+
+// changeOfSetting names a fixed setting that a statement changes, also in the body of a trigger. It
+// returns "" if there is no such setting.
+func changeOfSetting(statement string) string {
+	_, statement, _ = strings.Cut(" "+statement, " SET ")
 	for _, setting := range globalSetting.FindAllStringSubmatch(statement, -1) {
 		if name := server.SettingName(setting[1]); isFixed(name) {
 			return "a change of " + name

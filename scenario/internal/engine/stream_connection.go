@@ -26,7 +26,7 @@ type connection struct {
 	sockets []socket // the client has dialed them during the handshake
 	lastID  string   // of a server-sent event
 
-	hasProtobuf bool // its events are such messages
+	hasProtobuf bool // its events are protobuf messages
 
 	began  time.Time
 	isOpen bool          // the server has accepted it

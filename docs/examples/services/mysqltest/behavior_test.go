@@ -215,12 +215,18 @@ func TestHiddenChangeOfASettingIsRefused(t *testing.T) {
 	if got := fmt.Sprint(out.Failure); !strings.Contains(got, want) {
 		t.Errorf("dynamic SQL ends with %s, want %s", got, want)
 	}
-	opt := mysql.Options{Migrate: func(ctx context.Context, dsn string) error {
-		pool := must(sql.Open("mysql", dsn))
-		must(pool.ExecContext(ctx, change))
-		return pool.Close()
-	}}
-	if _, err := faultline.Once(faultline.Options{}, 1, withClient(opt, func(*mysql.DB) {})); !strings.Contains(fmt.Sprint(err), want) {
-		t.Errorf("the migration ends with %v, want %s", err, want)
+	for migration, want := range map[string]string{
+		change: want,
+		"CREATE TABLE t (n int); CREATE TRIGGER hidden BEFORE INSERT ON t FOR EACH ROW " + change: want,
+		"CREATE FUNCTION f RETURNS INTEGER SONAME 'missing.so'":                                   "not simulated: a plugin",
+	} {
+		opt := mysql.Options{Migrate: func(ctx context.Context, dsn string) error {
+			pool := must(sql.Open("mysql", dsn))
+			_, _ = pool.ExecContext(ctx, migration) // An ignored error must not hide the refusal.
+			return pool.Close()
+		}}
+		if _, err := faultline.Once(faultline.Options{}, 1, withClient(opt, func(*mysql.DB) {})); !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("%s: the setup ends with %v, want %s", migration, err, want)
+		}
 	}
 }
