@@ -31,20 +31,23 @@ func TestVerdictIgnoresTheSetting(t *testing.T) {
 			continue
 		}
 		in := setting{bits&1 != 0, bits&2 != 0, bits&4 != 0, bits&8 != 0}
-		for _, c := range []struct{ bug, form, want string }{
-			{"none", "fixed", ""},
-			{"lost-update", "bug", "at once leave count too low in"},
-			{"server-error", "bug", "at once; one gets (?s:.*)  server error  "},
-			{"final-refusal", "bug", "at once; one gets (?s:.*)  wrong response  "},
-			{"dirty-read", "bug", "sees .* half done"},
-			{"stale-cache", "bug", "leaves the old count in"},
-			{"lost-write", "bug", "is confirmed, but"},
-			{"hang", "bug", "for a lock that was taken at forms_test.go"},
-			{"leak", "bug", "leaks a connection when a call fails"},
+		for _, c := range []struct{ bug, want string }{
+			{"none", ""},
+			{"lost-update", "at once leave count too low in"},
+			{"server-error", "at once; one gets (?s:.*)  server error  "},
+			{"final-refusal", "at once; one gets (?s:.*)  wrong response  "},
+			{"dirty-read", "sees .* half done"},
+			{"stale-cache", "leaves the old count in"},
+			{"lost-write", "is confirmed, but"},
+			{"hang", "for a lock that was taken at forms_test.go"},
+			{"leak", "leaks a connection when a call fails"},
 		} {
 			t.Run(fmt.Sprintf("%04b-%s", bits, c.bug), func(t *testing.T) {
-				if !tallyService(c.bug, in).searchesHere(t) {
-					expect(t, c.form, c.want)
+				s := tallyService(c.bug, in)
+				if s.bug = c.want; s.bug == "" {
+					s.check(t)
+				} else {
+					s.expectBug(t)
 				}
 			})
 		}
@@ -53,7 +56,7 @@ func TestVerdictIgnoresTheSetting(t *testing.T) {
 
 // tallyService keeps a count in a store that its replicas share. A compaction rewrites that count.
 func tallyService(bug string, in setting) service {
-	s := service{faults: []fault.Kind{fault.TryLater}, hasReplica: in.hasReplica}
+	s := service{faults: []fault.Kind{fault.TryLater}, hasReplica: in.hasReplica, showsLater: bug == "dirty-read"}
 	if in.restarts {
 		s.faults = append(s.faults, fault.Kill)
 	}

@@ -121,13 +121,7 @@ func tickerWith(f flaw, bug string, faults ...fault.Kind) service {
 	}
 }
 
-// expectBug searches only the form with the bug, because all flaws have the same fixed form.
-func (s service) expectBug(t *testing.T) {
-	if !s.searchesHere(t) {
-		expect(t, "bug", s.bug)
-	}
-}
-
+// All flaws have this fixed form.
 func TestCorrectStream(t *testing.T) {
 	s := tickerWith(noFlaw, "", fault.Terminate, fault.Kill, fault.HangUp, fault.LoseAnswer)
 	s.fixed = `count as heartbeats of GET /events: {"ping"`

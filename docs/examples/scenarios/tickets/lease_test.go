@@ -53,5 +53,6 @@ func TestRefunds(t *testing.T) {
 }
 
 func TestJobRunsAgainAfterItsLease(t *testing.T) {
-	findings.Run(t, "TestRefunds$/call_sites", "BUG=1").Expect(t, true, `POST /refunds .*\n.*\n\s+paid in GET /refunds is 2, not 1`)
+	findings.Run(t, "TestRefunds$/call_sites", "BUG=1", untilFirstFinding).Expect(t, true,
+		`POST /refunds .*\n.*\n\s+paid in GET /refunds is 2, not 1`)
 }

@@ -69,7 +69,12 @@ func TestUnsavedIDsMayHaveGaps(t *testing.T) {
 	}
 }
 
+// untilFirstFinding is for a test that needs only one failure.
+const untilFirstFinding = "FAULTLINE_KEEP_GOING=0"
+
+// With THOROUGH=1 each search is complete, which also shows that a bug does not have many findings.
 func TestFindsPlantedBugs(t *testing.T) {
+	showLater := []string{"pays-first", "stale-lock"} // The expected failure of these bugs is not their first.
 	for bug, c := range map[string]struct{ steps, want string }{
 		"no-sync":      {"redeem", `power loss: POST /vouchers/club(?s).*member in GET /account is false, not true`},
 		"never-loads":  {"redeem", `right until the servers were restarted`},
@@ -82,6 +87,9 @@ func TestFindsPlantedBugs(t *testing.T) {
 	} {
 		t.Run(bug, func(t *testing.T) {
 			settings := []string{"STEPS=read " + c.steps, "BUG=" + bug}
+			if os.Getenv("THOROUGH") == "" && !slices.Contains(showLater, bug) {
+				settings = append(settings, untilFirstFinding)
+			}
 			all := findings.Run(t, "TestSteps", append(settings, "FAULTLINE_SITES=all")...)
 			seed := all.Expect(t, true, c.want, `replay: .* (FAULTLINE_SEED=\S+)`)
 			findings.Run(t, "TestSteps", append(settings, seed)...).Expect(t, true, `what happened:|the shrunk run`)
@@ -115,14 +123,15 @@ func TestWorkersChangeNothing(t *testing.T) {
 }
 
 func TestEachSearchRunsAlone(t *testing.T) {
-	findings.Run(t, "TestSteps$/pairs_of_steps", "STEPS=read renew", "BUG=lost-renewal").Expect(t, true, "finding 1.* at once")
+	findings.Run(t, "TestSteps$/pairs_of_steps", "STEPS=read renew", "BUG=lost-renewal", untilFirstFinding).Expect(t, true,
+		"finding 1.* at once")
 	findings.Run(t, "TestSteps$/^call_sites", "STEPS=read redeem", "BUG=no-sync").Expect(t, true,
 		"finding 1.* is confirmed", `tried: \d+ call sites`) // none is left
 }
 
 func TestStoryShowsOnlyTheCause(t *testing.T) {
 	story := findings.Run(t, "TestSteps", "STEPS=read show buy ping", "BUG=forgets-job", "FAULTLINE_SITES=all",
-		"FAULTLINE_SHRINK=10s").Expect(t, true, `(?s)(it passes without.*?)seed: `)
+		"FAULTLINE_SHRINK=10s", untilFirstFinding).Expect(t, true, `(?s)(it passes without.*?)seed: `)
 	for text, want := range map[string]int{"POST /tickets": 1, "GET /": 1, "POST /ping": 0} {
 		if got := strings.Count(story, text); got != want {
 			t.Errorf("the story has %q %d times, want %d:\n%s", text, got, want, story)
@@ -135,7 +144,7 @@ func TestPinsSurviveANewStep(t *testing.T) {
 	for bug, step := range map[string]string{"lost-renewal": "renew", "no-sync": "redeem"} {
 		artifacts := t.TempDir()
 		findings.Run(t, "TestSteps", "STEPS=read "+step, "BUG="+bug, "FAULTLINE_SITES=all", "FAULTLINE_SHRINK=1s",
-			"FAULTLINE_ARTIFACTS="+artifacts).Expect(t, true)
+			"FAULTLINE_ARTIFACTS="+artifacts, untilFirstFinding).Expect(t, true)
 		pinned := findings.Pin(t, "TestSteps", artifacts)
 		later := []string{"STEPS=read buy " + step, "FAULTLINE_SEEDS=1"}
 		findings.RunIn(t, pinned, "TestSteps", append(later, "BUG="+bug)...).Expect(t, true, "FAIL: TestSteps/pin=")
