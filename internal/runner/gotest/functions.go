@@ -60,6 +60,9 @@ func (p Test) WhyNotRun(test string) string {
 	return ""
 }
 
+// FailsFast reports whether go test has the flag -failfast.
+func FailsFast() bool { return flagValue("test.failfast") == "true" }
+
 // SelectsSubtests reports whether the flags of go test select among the subtests of the test.
 func (p Test) SelectsSubtests() bool {
 	return len(p.selectedBy(flagValue("test.run")))+len(p.selectedBy(flagValue("test.skip"))) > 0

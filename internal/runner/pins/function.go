@@ -1,7 +1,6 @@
 package pins
 
 import (
-	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -118,9 +117,7 @@ func (f *Function) ExpectPins(of gotest.Test) {
 		return
 	}
 	of.Name, _, _ = strings.Cut(of.Name, "/")
-	failFast := flag.Lookup("test.failfast")
-	mayStopEarly := failFast != nil && failFast.Value.String() == "true"
-	runsAll := !testing.Short() && !of.SelectsSubtests() && !mayStopEarly
+	runsAll := !testing.Short() && !of.SelectsSubtests() && !gotest.FailsFast()
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.pins = runsAll && testbinary.Starter() == os.Getppid() // else the process that has started this one sees all tests

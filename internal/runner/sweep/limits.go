@@ -8,6 +8,7 @@ import (
 
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/runner/env"
+	"github.com/hmdsefi/faultline/internal/runner/gotest"
 	"github.com/hmdsefi/faultline/internal/runner/search"
 )
 
@@ -77,6 +78,10 @@ func (s *Sweep) howToFinish(c *search.Claim) string {
 		return ""
 	case c.Scenario == nil:
 		return advise(c.All, "the search")
+	case c.All.Runs > 0 && s.summary.Failed > 0 && gotest.FailsFast():
+		return "the search stopped at a failure; remove -failfast to finish it"
+	case c.All.Runs > 0 && s.summary.Failed > 0 && !s.opt.KeepGoing:
+		return "the search stopped at a failure; unset " + env.Prefix + "KEEP_GOING to finish it"
 	case c.FirstRound.Runs > 0 && s.test.SelectsSubtests():
 		return "the first round is not complete"
 	case c.All.Runs > 0 && s.test.SelectsSubtests(): // no budget makes the runs that go test leaves out

@@ -15,3 +15,8 @@ func TestFewSeedsAreAWarning(t *testing.T) {
 	findings.Run(t, "TestSteps", "STEPS=read renew", "FAULTLINE_SEEDS=1").Expect(t, false,
 		"WARNING: no race and no call site was tried, because the test has only 1 seed")
 }
+
+func TestEarlyStopNamesItsSetting(t *testing.T) {
+	findings.Run(t, "TestSteps", "STEPS=read renew", "BUG=lost-renewal", untilFirstFinding).Expect(t, true,
+		"the search stopped at a failure; unset FAULTLINE_KEEP_GOING")
+}
