@@ -10,7 +10,7 @@ import (
 // explainBody compares the body of a successful response in a race with its bodies in both orders.
 // The order in which a step comes second also shows what its handler can reread after its commit.
 func (j *judge) explainBody(op *Op) *Failure {
-	if op.IsStruck || j.isAccepted(op.Answer) {
+	if j.mayHaveAnyBody(op) {
 		return nil
 	}
 	for _, check := range []func(*Op, Depth) string{j.findUnstoredID, j.findForeignData} {
@@ -66,25 +66,54 @@ func (j *judge) findForeignData(op *Op, depth Depth) string {
 	return ""
 }
 
-// hasBodyOfFirstOrder reports whether a response lacks nothing that it has in the first order. The
-// two copies of a step are interchangeable if they go to one server.
+// hasBodyOfFirstOrder reports whether a response lacks nothing that it has in the first order.
 func (j *judge) hasBodyOfFirstOrder(op *Op) bool {
-	request, race := op.Answer.Request, j.history.race()
-	got := j.fieldsIn(op.Answer, request)
-	isLike := func(side *Op) bool {
-		var own []state.Words
-		for _, want := range j.answersIn(j.orders()[0], side, Quick) {
-			if !want.OK() {
-				return false
-			}
-			own = append(own, j.fieldsIn(want, request))
-		}
-		return !slices.ContainsFunc(got.Fields(), func(f state.Field) bool {
-			return len(slices.DeleteFunc(state.CommonWords(own, f), got.In(f))) > 0
-		})
-	}
-	return isLike(op) || race.isDouble() && !j.Steps[op.Index].HasReplicas && isLike(race.rivalOf(op))
+	order, race := j.orders()[0], j.history.race()
+	return j.hasBodyOf(op, order, op) || j.areInterchangeable(race) && j.hasBodyOf(op, order, race.rivalOf(op))
 }
+
+// hasBodyOfOtherOrder is [judge.hasBodyOf] for the second order. Interchangeable steps need no reference for it.
+func (j *judge) hasBodyOfOtherOrder(op *Op) bool {
+	if race := j.history.race(); j.areInterchangeable(race) {
+		return j.hasBodyOf(op, j.orders()[0], race.rivalOf(op))
+	}
+	return j.hasBodyOf(op, j.orders()[1], op)
+}
+
+// areInterchangeable reports whether a race has two copies of a step that go to one server.
+func (j *judge) areInterchangeable(race Group) bool {
+	return race.isDouble() && !j.Steps[race[0].Index].HasReplicas
+}
+
+// hasBodyOf reports whether the response to op lacks nothing that one side of the race gets in an order.
+func (j *judge) hasBodyOf(op *Op, order serialRun, side *Op) bool {
+	request := op.Answer.Request
+	var serial []state.Words
+	for _, want := range j.answersIn(order, side, Quick) {
+		if !want.OK() {
+			return false
+		}
+		serial = append(serial, j.fieldsIn(want, request))
+	}
+	got := j.fieldsIn(op.Answer, request)
+	return !slices.ContainsFunc(got.Fields(), func(f state.Field) bool {
+		return len(slices.DeleteFunc(state.CommonWords(serial, f), got.In(f))) > 0
+	})
+}
+
+// noteMixedOrders remarks on a race in which each response fits only one order, and those orders differ.
+func (j *judge) noteMixedOrders(race Group) {
+	fitsFirst := func(op *Op) bool { return j.hasBodyOf(op, j.orders()[0], op) }
+	if slices.ContainsFunc(race, j.mayHaveAnyBody) || fitsFirst(race[0]) == fitsFirst(race[1]) {
+		return
+	}
+	if op := first(race, fitsFirst); !j.hasBodyOfOtherOrder(op) && j.hasBodyOfOtherOrder(race.rivalOf(op)) {
+		j.tolerate(mixedOrders, j.history.Name)
+	}
+}
+
+// mayHaveAnyBody reports whether a fault or an accepted entry excuses the body of a response.
+func (j *judge) mayHaveAnyBody(op *Op) bool { return op.IsStruck || j.isAccepted(op.Answer) }
 
 // ordersCommute reports whether both orders of the race end in the same state.
 func (j *judge) ordersCommute() bool {

@@ -81,6 +81,23 @@ func TestBodiesOfResponses(t *testing.T) {
 	}
 }
 
+func TestResponsesOfDifferentOrdersGetANote(t *testing.T) {
+	count := func(n int) *Answer { return &Answer{Request: "pay", Body: fmt.Appendf(nil, `{"count": %d}`, n)} }
+	for _, hasReplicas := range []bool{false, true} {
+		s := newSpec(func(s *Spec) { s.Steps[pay].Saves, s.Steps[pay].HasReplicas = nil, hasReplicas })
+		for _, order := range []Sequence{payTwice(0, 1), payTwice(1, 0), Repeating(pay)} {
+			copy(s.References[Need{order, Quick}.Key()].Answers()[pay:], []*Answer{count(1), count(2)})
+		}
+		for got, wantNote := range map[[2]int]bool{{1, 2}: false, {2, 1}: false, {1, 1}: true, {2, 2}: true} {
+			v := Check(s, raceOf(count(got[0]), count(got[1]), saw(read(paidTwice))))
+			hasNote := slices.ContainsFunc(v.Remarks, func(r Remark) bool { return strings.Contains(r.Text, "different orders") })
+			if v.Failure != nil || v.Missing != nil || hasNote != wantNote {
+				t.Errorf("counts %v, replicas %v: got %+v, want a pass with a note: %v", got, hasReplicas, v, wantNote)
+			}
+		}
+	}
+}
+
 func jobRun() *Op {
 	op := by(RoleJob)
 	op.Job = &JobRun{Name: "the job"}

@@ -55,7 +55,11 @@ func (j *judge) responsesAreExplained() *Failure {
 	if race.hasFailure() || len(race.with(RoleStep)) < 2 {
 		return nil
 	}
-	return cmp.Or(j.explainTwoWinners(race), j.explainSavedValues(race), j.explainBody(race[0]), j.explainBody(race[1]))
+	f := cmp.Or(j.explainTwoWinners(race), j.explainSavedValues(race), j.explainBody(race[0]), j.explainBody(race[1]))
+	if f == nil && j.someOrderAllowsBoth(race) {
+		j.noteMixedOrders(race)
+	}
+	return f
 }
 
 // explainOutcome demands an order in which a step fails as it has failed in a race.
@@ -116,14 +120,18 @@ func (j *judge) blameResponse(got *Answer, broken Promise, text string) *Failure
 	return f
 }
 
-// explainTwoWinners judges a race in which both steps have succeeded.
-func (j *judge) explainTwoWinners(race Group) *Failure {
-	allowsBoth := func(order serialRun) bool {
+// someOrderAllowsBoth reports whether both steps of a race can succeed in a serial run.
+func (j *judge) someOrderAllowsBoth(race Group) bool {
+	return slices.ContainsFunc(j.orders(), func(order serialRun) bool {
 		succeeds := func(op *Op) bool { return slices.ContainsFunc(j.answersIn(order, op, Quick), (*Answer).OK) }
 		return succeeds(race[0]) && succeeds(race[1])
-	}
+	})
+}
+
+// explainTwoWinners judges a race in which both steps have succeeded.
+func (j *judge) explainTwoWinners(race Group) *Failure {
 	switch {
-	case slices.ContainsFunc(j.orders(), allowsBoth):
+	case j.someOrderAllowsBoth(race):
 	case j.Steps[race[1].Index].IsRefused:
 		return j.blameRace("both succeed, although each order refuses one of them")
 	default:

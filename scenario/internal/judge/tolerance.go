@@ -14,6 +14,7 @@ const (
 	askedToRetry tolerance = iota
 	bothSucceed
 	laterState
+	mixedOrders
 	refusedBeforeJob
 	deadlineHasPassed
 	spoiledPreparation
@@ -90,6 +91,12 @@ var tolerances = [...]struct {
 		reason:   "Handlers reread after their commit.",
 		severity: Note,
 		format:   "%v can differ from both orders of %s; that counts as a later state",
+	},
+	mixedOrders: {
+		what:     "Each response of a race fits an order, but no order fits both responses. For example, two increments return the same count.",
+		reason:   "Handlers read outside of their transaction. `Save` demands that two values differ.",
+		severity: Note,
+		format:   "%s can get the responses of two different orders; if a value must be unique, Save it",
 	},
 	refusedBeforeJob: {
 		what:     "A step is refused in both orders with a job.",
