@@ -189,18 +189,23 @@ func lastChange(records iter.Seq[kernel.Record], u Unsynced) string {
 	return lines[u.Path]
 }
 
+// Subject names what was not synced: the file, or its directory.
+func (u Unsynced) Subject() string {
+	if u.IsName {
+		return "the directory of " + u.Path
+	}
+	return u.Path
+}
+
 // advice says what was not synced, and how to change that.
 func (u Unsynced) advice() string {
-	switch {
-	case u.Database != "":
-		level := "EXTRA"
-		if strings.HasSuffix(u.Path, "-wal") {
-			level = "FULL"
-		}
-		return fmt.Sprintf("SQLite has not synced a change of %s, as its setting allows\n"+
-			"set PRAGMA synchronous=%s on each connection to %s, or accept this finding", u.Path, level, u.Database)
-	case u.IsName:
-		return fmt.Sprintf("the directory of %s was not synced after %s", u.Path, cmp.Or(u.Line, "its change"))
+	if u.Database == "" {
+		return fmt.Sprintf("%s was not synced after %s", u.Subject(), cmp.Or(u.Line, "its change"))
 	}
-	return fmt.Sprintf("%s was not synced after %s", u.Path, cmp.Or(u.Line, "its change"))
+	level := "EXTRA"
+	if strings.HasSuffix(u.Path, "-wal") {
+		level = "FULL"
+	}
+	return fmt.Sprintf("SQLite has not synced a change of %s, as its setting allows\n"+
+		"set PRAGMA synchronous=%s on each connection to %s, or accept this finding", u.Path, level, u.Database)
 }

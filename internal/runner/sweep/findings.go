@@ -156,7 +156,7 @@ func (s *sighting) heading() *report.Heading {
 	h.Damage, h.Location = s.Cause.Damage, diagnose.WithSources(s.Location)
 	if u := s.Unsynced; u != nil {
 		h.IsBrief = u.Database != "" && !s.Cause.IsCorruption()
-		h.Title += "; " + u.Path + " was not synced"
+		h.Title += "; " + u.Subject() + " was not synced"
 		if h.IsBrief {
 			h.Title = "SQLite loses commits to " + u.Database + ", as its setting synchronous allows"
 		}

@@ -57,13 +57,16 @@ func TestFindsBug(t *testing.T) {
 	fmt.Println("Both bugs were found. The replay commands above make them happen again, every time.")
 }
 
-// checkPage demands that the report has the code and the requests of the race.
+// checkPage demands that the report has the code and the requests of the race, and the cause of the lost write.
 func checkPage(t *testing.T, output []byte) {
 	t.Helper()
 	_, path, _ := strings.Cut(string(output), "report: ")
 	path, _, _ = strings.Cut(path, "\n")
 	page, err := os.ReadFile(path)
-	for _, want := range []string{"balances := load()", "$BASE_URL/cards/ann/top-up", "during request", "&#34;: 100"} {
+	for _, want := range []string{
+		"balances := load()", "$BASE_URL/cards/ann/top-up", "during request", "&#34;: 100",
+		"; the directory of cards.json was not synced",
+	} {
 		if !bytes.Contains(page, []byte(want)) {
 			t.Errorf("the report lacks %q (%v)", want, err)
 		}
