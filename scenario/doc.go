@@ -12,15 +12,15 @@
 // A step changes something, and a read shows the state. The search makes many runs with races and
 // faults. A pass means that each of those runs has kept three rules:
 //
-//  1. Some serial run explains all that the client saw: the responses, the state on every replica,
-//     and the state after a restart. A failed step is optional in that run. This is
+//  1. Some serial run explains what the client saw: which steps succeeded, and what the reads show
+//     on each replica and after a restart. A failed step is optional in that run. This approximates
 //     linearizability, with the service as its own model, as in Line-Up.
 //  2. Everything ends, and the service recovers without help.
-//  3. What a request has taken comes back.
+//  3. Requests leak no resources.
 //
-// Correct services bend these rules in known ways, such as with a cache that expires. A pass names
-// each tolerance that it has needed. It also lists the fields that vary between serial runs, and
-// the steps that no read can see.
+// Correct services bend these rules in known ways, such as with a cache that expires. With
+// go test -v, a pass names each tolerance that it has needed. It also lists the fields that vary
+// between serial runs, and the steps that no read can see. docs/scenarios.md has the limits of a pass.
 //
 // Steps and reads are requests of [Scenario.HTTP], or Go functions such as calls of a gRPC client.
 // Both get the same verdict. A [Stream] adds a subscriber, whose events count as a read.
