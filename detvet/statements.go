@@ -63,7 +63,7 @@ func inSelect(stack []ast.Node) bool {
 
 // checkSync reports a call of Sync on a file whose error nobody sees.
 func (c *checker) checkSync(stack []ast.Node) {
-	const why = " without a look at the error loses acknowledged data when the disk fails: handle the error before you answer, or stop the program"
+	const why = " without a look at the error loses acknowledged data when the disk fails: handle the error before you respond, or stop the program"
 	call, ok := stack[len(stack)-1].(*ast.CallExpr)
 	if !ok || len(stack) < 2 {
 		return

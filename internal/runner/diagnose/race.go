@@ -54,7 +54,7 @@ func (a access) isDeadlockVictim() bool {
 // sqliteBusy is SQLite's own text for SQLITE_BUSY, which every driver passes on.
 const sqliteBusy = "database is locked"
 
-const busyAdvice = "SQLite has answered \"" + sqliteBusy + "\"\n" +
+const busyAdvice = "SQLite returned \"" + sqliteBusy + "\"\n" +
 	"open it with _txlock=immediate and a busy_timeout of some seconds, or use only one connection"
 
 // fatalStatement returns the last statement that has failed, unless its request has then used more data or

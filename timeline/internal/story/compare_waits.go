@@ -57,7 +57,7 @@ func (cp *comparison) addWaits() {
 		waiting[e.Node] = waiting[e.Node] || !cp.closed.get(e.connection)
 		format := "still waits for %s, since %v: %s"
 		if cp.closed.get(e.connection) {
-			format = "no longer waits for %s, which never answered this request from %v: %s"
+			format = "no longer waits for %s, which never responded to this request from %v: %s"
 		}
 		text := fmt.Sprintf(format, e.To, rounded(time.Duration(e.Time)), e.Text)
 		wait := &entry{Step: artifact.Step{Kind: artifact.StepAction, Time: cp.end(), Node: e.Node, Text: text}, role: attached, atTheEnd: true}
