@@ -78,9 +78,9 @@ func (s *Sweep) howToFinish(c *search.Claim) string {
 		return ""
 	case c.Scenario == nil:
 		return advise(c.All, "the search")
-	case c.All.Runs > 0 && s.summary.Failed > 0 && gotest.FailsFast():
+	case c.All.Runs > 0 && s.t.Failed() && gotest.FailsFast():
 		return "the search stopped at a failure; remove -failfast to finish it"
-	case c.All.Runs > 0 && s.summary.Failed > 0 && !s.opt.KeepGoing:
+	case c.All.Runs > 0 && s.t.Failed() && !s.opt.KeepGoing:
 		return "the search stopped at a failure; unset " + env.Prefix + "KEEP_GOING to finish it"
 	case c.FirstRound.Runs > 0 && s.test.SelectsSubtests():
 		return "the first round is not complete"
