@@ -27,6 +27,9 @@ func TestMain(m *testing.M) {
 // TestFindsBug is the demo of the README. It runs TestCards and shows the failure. It passes
 // if the failure is the one that the README quotes.
 func TestFindsBug(t *testing.T) {
+	if flag.Lookup("test.run").Value.String() == "" {
+		t.Skip("go test -v -run TestFindsBug shows this demo, and the lane docs checks it")
+	}
 	faultline.ContinueSimulated(t)
 	self, err := os.Executable()
 	if err != nil {

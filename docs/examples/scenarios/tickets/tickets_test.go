@@ -51,9 +51,14 @@ func TestSteps(t *testing.T) {
 	})
 }
 
+// The search is always complete. With THOROUGH=1 it has more steps, and each of them adds a race with all others.
 func TestCorrectServicePasses(t *testing.T) {
-	findings.Run(t, "TestSteps", "STEPS=buy key redeem renew ping cancel read show page", "FAULTLINE_SEEDS=50", "FAULTLINE_BUDGET=1h").Expect(t, false,
-		`tried: 20 pairs of steps, .*, \d+ call sites .*\s+all rounds are complete`,
+	names, pairs := "buy renew ping cancel read show", "9"
+	if os.Getenv("THOROUGH") != "" {
+		names, pairs = "buy key redeem renew ping cancel read show page", "20"
+	}
+	findings.Run(t, "TestSteps", "STEPS="+names, "FAULTLINE_SEEDS=50", "FAULTLINE_BUDGET=1h").Expect(t, false,
+		`tried: `+pairs+` pairs of steps, .*, \d+ call sites .*\s+all rounds are complete`,
 		`not compared, because they vary without faults: .*tickets\[\].code in GET /account`,
 		`compared as times.*expires in GET /account`,
 		`no read can see these steps.*: POST /ping\n`,
@@ -101,7 +106,7 @@ func TestFindsPlantedBugs(t *testing.T) {
 }
 
 func TestOneCauseIsOneFinding(t *testing.T) {
-	result := findings.Run(t, "TestSteps", "STEPS=read redeem renew buy", "BUG=no-sync", "FAULTLINE_SITES=all")
+	result := findings.Run(t, "TestSteps$/call_sites", "STEPS=read redeem renew buy", "BUG=no-sync", "FAULTLINE_SITES=all")
 	result.Expect(t, true, `finding 1.*power loss: .* was not synced(?s:.*)(\n\s+also: .*){2}`)
 	if strings.Contains(result.Output, "finding 2") {
 		t.Errorf("one missing sync has several findings:\n%s", result.Output)
