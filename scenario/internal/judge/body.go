@@ -103,6 +103,9 @@ func (j *judge) hasBodyOf(op *Op, order serialRun, side *Op) bool {
 
 // noteMixedOrders remarks on a race in which each response fits only one order, and those orders differ.
 func (j *judge) noteMixedOrders(race Group) {
+	if race.isDouble() && j.Steps[race[0].Index].IsIdempotent { // Two copies count as one, so they may share a response.
+		return
+	}
 	fitsFirst := func(op *Op) bool { return j.hasBodyOf(op, j.orders()[0], op) }
 	if slices.ContainsFunc(race, j.mayHaveAnyBody) || fitsFirst(race[0]) == fitsFirst(race[1]) {
 		return

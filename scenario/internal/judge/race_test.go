@@ -95,6 +95,10 @@ func TestResponsesOfDifferentOrdersGetANote(t *testing.T) {
 				t.Errorf("counts %v, replicas %v: got %+v, want a pass with a note: %v", got, hasReplicas, v, wantNote)
 			}
 		}
+		idempotent(s)
+		if v := Check(s, raceOf(count(1), count(1), saw(read(paid)))); v.Failure != nil || v.Missing != nil || len(v.Remarks) > 0 {
+			t.Errorf("an idempotent step, replicas %v: got %+v, want a pass without a note", hasReplicas, v)
+		}
 	}
 }
 
