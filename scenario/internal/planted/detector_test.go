@@ -145,7 +145,8 @@ func TestDataRaceWithTheStartup(t *testing.T) {
 			a.change("POST /", func() { save(max(limit, 1)) })
 			a.show("GET /", func() any { return load[int]() })
 		},
-		isDataRace: true,
-		bug:        `races with an earlier write at detector_test.go(?s:.*): 1 finding in`,
+		isDataRace:       true,
+		needsWholeSearch: true,
+		bug:              `races with an earlier write at detector_test.go(?s:.*): 1 finding in`,
 	}.check(t)
 }

@@ -73,7 +73,8 @@ func TestRaceInMemoryHasItsReadAndItsWrite(t *testing.T) {
 			api.Step("POST /b", "")
 			api.Read("GET /")
 		},
-		bug: `lost update at:\n.*stale read +old := get.*\n.*write +set\(key(?s:.*): 1 finding in`,
+		needsWholeSearch: true,
+		bug:              `lost update at:\n.*stale read +old := get.*\n.*write +set\(key(?s:.*): 1 finding in`,
 	}.check(t)
 }
 
@@ -186,8 +187,9 @@ func TestStepThatIsLostWholeOrInPartIsOneFinding(t *testing.T) {
 			})
 			a.show("GET /", func() any { return append([]string{}, load[[]string]()...) })
 		},
-		steps: postAndGet,
-		bug:   `finding 1, .*kill: (?s:.*): 1 finding in`,
+		steps:            postAndGet,
+		needsWholeSearch: true,
+		bug:              `finding 1, .*kill: (?s:.*): 1 finding in`,
 	}.check(t)
 }
 
@@ -270,6 +272,7 @@ func TestProgramThatNeverSyncsIsOneFinding(t *testing.T) {
 			api.Step("POST /folder", "")
 			api.Read("GET /")
 		},
-		bug: `also: .*was not synced(?s:.*): 1 finding in`,
+		needsWholeSearch: true,
+		bug:              `also: .*was not synced(?s:.*): 1 finding in`,
 	}.expectBug(t)
 }

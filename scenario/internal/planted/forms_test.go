@@ -56,7 +56,7 @@ func TestVerdictIgnoresTheSetting(t *testing.T) {
 
 // tallyService keeps a count in a store that its replicas share. A compaction rewrites that count.
 func tallyService(bug string, in setting) service {
-	s := service{faults: []fault.Kind{fault.TryLater}, hasReplica: in.hasReplica, showsLater: bug == "dirty-read"}
+	s := service{faults: []fault.Kind{fault.TryLater}, hasReplica: in.hasReplica, needsWholeSearch: bug == "dirty-read"}
 	if in.restarts {
 		s.faults = append(s.faults, fault.Kill)
 	}

@@ -176,7 +176,9 @@ func (a *app) report(period time.Duration) {
 
 func TestHarmlessJobIsNoSecondFinding(t *testing.T) {
 	const oneFinding = `finding 1, .* the job of every (?s:.*)also: .* the job of report (?s:.*): 1 finding in`
-	besideReport(time.Minute, time.Hour, oneFinding).check(t)
+	s := besideReport(time.Minute, time.Hour, oneFinding)
+	s.needsWholeSearch = true
+	s.check(t)
 }
 
 func TestFindingNamesJobsThatRunTogether(t *testing.T) {

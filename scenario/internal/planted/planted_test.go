@@ -33,7 +33,7 @@ type service struct {
 	hasReplica       bool // a second server runs the same routes
 	hasDefaultFaults bool
 	isDataRace       bool // its bug shows only with -race
-	showsLater       bool // the expected failure is not the first failure of the search
+	needsWholeSearch bool // the pattern for its bug counts findings or runs, or describes a later failure than the first
 }
 
 // check searches each form in a process of its own, because one form must fail.
@@ -47,16 +47,13 @@ func (s service) check(t *testing.T) {
 	}
 }
 
-// describesWholeSearch matches the patterns that count findings or runs, or that name related failures.
-var describesWholeSearch = regexp.MustCompile(`findings? in|in \d+ run|also: `)
-
 // expectBug searches only the form with the bug. The search ends at its first failure, unless the pattern needs
 // more or THOROUGH is set.
 func (s service) expectBug(t *testing.T) {
 	t.Helper()
 	switch {
 	case s.searchesHere(t):
-	case s.showsLater, describesWholeSearch.MatchString(s.bug), os.Getenv("THOROUGH") != "":
+	case s.needsWholeSearch, os.Getenv("THOROUGH") != "":
 		expect(t, "bug", s.bug)
 	default:
 		expect(t, "bug", s.bug, "FAULTLINE_KEEP_GOING=0")

@@ -145,7 +145,8 @@ func TestFirstUseIsHeldFirst(t *testing.T) {
 				_ = json.NewEncoder(w).Encode(page)
 			})
 		},
-		bug: `finding 1, in 1 run: race: two GET / at once disturb each other(?s:.*)seed: .*:race\.\w+\.0\n`,
+		needsWholeSearch: true,
+		bug:              `finding 1, in 1 run: race: two GET / at once disturb each other(?s:.*)seed: .*:race\.\w+\.0\n`,
 	}.check(t)
 }
 
@@ -217,7 +218,8 @@ func TestHelperWritesFilesInPlace(t *testing.T) {
 				_ = json.NewEncoder(w).Encode(items)
 			})
 		},
-		bug:   `dirty read at:\n.*os.WriteFile\("items/(?s:.*)also: .*PUT /(?s:.*): 1 finding in`,
-		fixed: `GET / can find nothing while PUT /a runs`,
+		needsWholeSearch: true,
+		bug:              `dirty read at:\n.*os.WriteFile\("items/(?s:.*)also: .*PUT /(?s:.*): 1 finding in`,
+		fixed:            `GET / can find nothing while PUT /a runs`,
 	}.check(t)
 }

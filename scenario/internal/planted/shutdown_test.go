@@ -49,8 +49,9 @@ func TestMissingDrainIsOneFinding(t *testing.T) {
 				}
 			}
 		},
-		bug:   `1 finding in \d+ runs\s+1 +shutdown +\S*shutdown_test.go:\d+ +app drops a request`,
-		fixed: `2 shutdowns beside steps`,
+		needsWholeSearch: true,
+		bug:              `1 finding in \d+ runs\s+1 +shutdown +\S*shutdown_test.go:\d+ +app drops a request`,
+		fixed:            `2 shutdowns beside steps`,
 	}.check(t)
 }
 

@@ -39,8 +39,8 @@ func TestStoryHasTheRestartThatItNeeds(t *testing.T) {
 			a.change("POST /", func() { save("posted") })
 			a.show("GET /", func() any { return object{"state": load[string]()} })
 		},
-		steps:      postAndGet,
-		bug:        `\[a\s+clean\s+restart,\s+which\s+the\s+failure\s+needs\]`,
-		showsLater: true,
+		steps:            postAndGet,
+		bug:              `\[a\s+clean\s+restart,\s+which\s+the\s+failure\s+needs\]`,
+		needsWholeSearch: true,
 	}.check(t)
 }
