@@ -103,6 +103,9 @@ func (d *Disguise) mayBePrivate(value string) bool {
 
 // HasWords reports whether a text has a part that does not begin or end inside one of its words.
 func HasWords(text, part string) bool {
+	if !strings.Contains(text, part) { // compiling the pattern is slow
+		return false
+	}
 	found, _ := regexp.MatchString(`(^|[^\pL\pN])`+regexp.QuoteMeta(part)+`($|[^\pL\pN])`, text) // a part that is not UTF-8 is not found
 	return found
 }
