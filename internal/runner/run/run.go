@@ -184,7 +184,7 @@ func (s *System) DescribeChoice(c kernel.Choice) string {
 	}
 	switch held := s.Statements.Held(c); {
 	case c.Point == local.HoldPoint && c.Of == local.Gather().Of:
-		return "statements that overlap get their answers at the same moment"
+		return "statements that overlap get their results at the same moment"
 	case held != nil && held.IsAnswer:
 		return fmt.Sprintf("session %d is held up before it %s", held.Session, held.Text[1:len(held.Text)-1])
 	case held != nil:

@@ -113,7 +113,7 @@ var fixedPhrases = map[string]struct{ terse, sentence string }{
 	"go/exit":          {"EXITS with code {code}", "the program of {@node} exits with code {code}"},
 	"go/signal":        {"SIGNAL: {signal}", "the program of {@node} gets a signal: {signal}"},
 	"dns/fail":         {"lookup of {name} FAILS", "a lookup of {name} fails on {@node}"},
-	"dns/hang":         {"lookup of {name} HANGS", "a lookup of {name} gets no answer on {@node}"},
+	"dns/hang":         {"lookup of {name} HANGS", "a lookup of {name} gets no response on {@node}"},
 	"dns/stale":        {"lookup of {name} is STALE", "a lookup of {name} gives {@node} an old address"},
 	"dns/move":         {"MOVES to {address}", "{@node} gets the new address {address}"},
 	"go/upgrade":       {"gets the new release", "{@node} gets the new release"},
