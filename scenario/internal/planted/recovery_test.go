@@ -1,10 +1,10 @@
 package planted
 
 import (
+	"errors"
 	"net/http"
 	"os"
 	"slices"
-	"syscall"
 	"testing"
 	"time"
 
@@ -64,7 +64,8 @@ func TestFileErrorsAreTriedByDefault(t *testing.T) {
 				}
 				if info.IsDir() {
 					_ = os.Mkdir("posted", 0o700)
-					syscall.Sync()
+					dir, err := os.Open(".")
+					must(errors.Join(err, dir.Sync(), dir.Close()))
 				}
 			})
 			a.show("GET /", func() any { _, err := os.Stat("posted"); return object{"posted": err == nil} })
