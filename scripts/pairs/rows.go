@@ -88,7 +88,6 @@ var (
 	etcd     = server("etcd", "harness-etcd", "TestCluster", "30")
 	nats     = server("nats", "harness-nats", "TestCluster", "80")
 	longRun  = programs("long-run", apart, "1x", 2)
-	workers  = programs("two-workers", together, "1x", 1)
 	suite    = job{name: "suite", pkg: "scripts/pairs/testdata/suite", method: gated, rounds: 3}
 	raftCost = pair("raft-cpu", raft, "20x", 5)
 )
@@ -134,6 +133,6 @@ var rows = []row{
 		"CPU of the same faults at all call sites of a scenario with PostgreSQL / at " + scenarioBaseline},
 	{"suite-cpu", suite, cpuTime, 20, 2, "CPU of faultline test -race on 100 small tests / go test -race -count=1"},
 	{"suite-time", suite, realTime, 3, 1, "the same in real time"},
-	{"workers-cpu", workers, cpuTime, 1.053, 1, "CPU per seed with two workers / with two independent processes"},
-	{"workers-time", workers, realTime, 1.053, 1, "the same in real time: at least 0.95 times the seeds per second"},
+	{"workers-cpu", programs("workers-cpu", together, "1x", 1), cpuTime, 1.053, 1, "CPU per seed with two workers / with two independent processes"},
+	{"workers-time", programs("workers-time", together, "1x", 1), realTime, 1.053, 1, "the same in real time: at least 0.95 times the seeds per second"},
 }

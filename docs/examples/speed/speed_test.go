@@ -128,10 +128,9 @@ func BenchmarkPair(b *testing.B) {
 	b.Run("long-run/base", mesh{nodes: 5, duration: 100 * time.Second}.perRun)
 	b.Run("file-memory", fileMemory)
 	b.Run("log-capture", logCapture)
-	b.Run("two-workers/ours", func(b *testing.B) { sweeps(b, []string{"FAULTLINE_PARALLEL=2"}) })
-	b.Run("two-workers/base", func(b *testing.B) {
-		sweeps(b, []string{"FAULTLINE_PARALLEL=1", "FAULTLINE_SHARD=0/2"}, []string{"FAULTLINE_PARALLEL=1", "FAULTLINE_SHARD=1/2"})
-	})
+	b.Run("workers-cpu", workersCPU)
+	b.Run("workers-time/ours", twoWorkers.realTime)
+	b.Run("workers-time/base", twoShards.realTime)
 }
 
 // seeds measures the processor time of a seed.

@@ -73,7 +73,7 @@ func fasterHalf(runs []time.Duration) float64 {
 	return float64(sum) / float64(len(faster))
 }
 
-// sweptSeeds is how many seeds the processes of a side of two-workers share.
+// sweptSeeds is how many seeds the processes of a side share.
 const sweptSeeds = 1200
 
 // TestSweep is the work of these processes.
@@ -84,27 +84,62 @@ func TestSweep(t *testing.T) {
 	faultline.Run(t, faultline.Options{Duration: 2 * time.Second}, ordinary)
 }
 
-// sweeps runs TestSweep in a process for each of the settings, all at the same time.
-func sweeps(b *testing.B, settings ...[]string) {
-	var used time.Duration
+// sweep has the settings of each process that runs TestSweep.
+type sweep [][]string
+
+// The two sides of the benchmarks of workers.
+var (
+	twoWorkers = sweep{{"FAULTLINE_PARALLEL=2"}}
+	twoShards  = sweep{{"FAULTLINE_PARALLEL=1", "FAULTLINE_SHARD=0/2"}, {"FAULTLINE_PARALLEL=1", "FAULTLINE_SHARD=1/2"}}
+)
+
+// workersCPU compares the CPU time of two workers and of two independent processes. Both sides run at the same
+// time, because the speed of a shared machine varies by more than the sides differ.
+func workersCPU(b *testing.B) {
+	var base float64
+	b.Run("ours", func(b *testing.B) {
+		var inWorkers, inShards time.Duration
+		for b.Loop() {
+			workers, shards := twoWorkers.start(b), twoShards.start(b)
+			inWorkers += waitForSweep(b, workers)
+			inShards += waitForSweep(b, shards)
+		}
+		seeds := float64(b.N) * sweptSeeds
+		base = float64(inShards) / seeds
+		b.ReportMetric(float64(inWorkers)/seeds, "cpu-ns/op")
+	})
+	b.Run("base", func(b *testing.B) { b.ReportMetric(base, "cpu-ns/op") })
+}
+
+// realTime measures how long the sweep takes when it runs alone.
+func (s sweep) realTime(b *testing.B) {
 	for b.Loop() {
-		var running []*exec.Cmd
-		for _, env := range settings {
-			cmd := exec.CommandContext(b.Context(), os.Args[0], "-test.run=^TestSweep$", "-test.v")
-			cmd.Env = slices.Concat(os.Environ(), []string{"SPEED_SWEEP=1", fmt.Sprint("FAULTLINE_SEEDS=", sweptSeeds)}, env)
-			cmd.Stdout, cmd.Stderr = new(bytes.Buffer), io.Discard
-			if err := cmd.Start(); err != nil {
-				b.Fatal(err)
-			}
-			running = append(running, cmd)
-		}
-		for _, cmd := range running {
-			err := cmd.Wait()
-			if out := cmd.Stdout.(*bytes.Buffer).Bytes(); err != nil || !bytes.Contains(out, fmt.Appendf(nil, " %d runs", sweptSeeds/len(settings))) {
-				b.Fatalf("not all seeds have passed (%v):\n%s", err, out)
-			}
-			used += cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
-		}
+		waitForSweep(b, s.start(b))
 	}
-	b.ReportMetric(float64(used)/float64(b.N)/sweptSeeds, "cpu-ns/op")
+}
+
+// start starts all processes of the sweep.
+func (s sweep) start(b *testing.B) (running []*exec.Cmd) {
+	for _, env := range s {
+		cmd := exec.CommandContext(b.Context(), os.Args[0], "-test.run=^TestSweep$", "-test.v")
+		cmd.Env = slices.Concat(os.Environ(), []string{"SPEED_SWEEP=1", fmt.Sprint("FAULTLINE_SEEDS=", sweptSeeds)}, env)
+		cmd.Stdout, cmd.Stderr = new(bytes.Buffer), io.Discard
+		if err := cmd.Start(); err != nil {
+			b.Fatal(err)
+		}
+		running = append(running, cmd)
+	}
+	return running
+}
+
+// waitForSweep waits for the processes of a sweep, and returns their CPU time.
+func waitForSweep(b *testing.B, running []*exec.Cmd) (used time.Duration) {
+	for _, cmd := range running {
+		err := cmd.Wait()
+		if out := cmd.Stdout.(*bytes.Buffer).Bytes(); err != nil || !bytes.Contains(out, fmt.Appendf(nil, " %d runs", sweptSeeds/len(running))) {
+			b.Fatalf("not all seeds have passed (%v):\n%s", err, out)
+		}
+		used += cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
+	}
+	return used
 }
