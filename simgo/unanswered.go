@@ -47,6 +47,17 @@ func (r *Runtime) RequestWaiting(sent kernel.Time, client string) (wait RequestW
 	return waitOf(g, all), true
 }
 
+// BlockedSends returns the function and the line of each goroutine that waits to send on a channel. The longest
+// wait comes first. It serves package scenario, and may change in any release.
+func (r *Runtime) BlockedSends() (lines []string) {
+	senders := slices.DeleteFunc(r.Goroutines(), func(g Goroutine) bool { return g.Reason != waitsToSend || g.at == "" })
+	slices.SortStableFunc(senders, func(a, b Goroutine) int { return cmp.Compare(a.Since, b.Since) })
+	for _, g := range senders {
+		lines = append(lines, waitOf(g, nil).Cause)
+	}
+	return lines
+}
+
 // waitOf says where a goroutine waits, and for which of the others.
 func waitOf(g Goroutine, all []Goroutine) RequestWait {
 	wait := RequestWait{Summary: "it waits at " + g.at, Cause: g.at}

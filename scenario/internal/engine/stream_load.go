@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"slices"
 	"time"
 
 	"github.com/hmdsefi/faultline/scenario/internal/feed"
@@ -98,7 +99,7 @@ const noticeableDelay = time.Second / 2
 // stallSubscriber sends steps while a subscriber does not read. A wait is blamed on that subscriber
 // only if it is over once the subscriber reads again.
 func stallSubscriber(p *player, a attempt) {
-	s, stall := p.streamOf(a.sides[0]), &judge.Stall{Patience: p.model.settle}
+	s, stall := p.streamOf(a.sides[0]), &observedStall{Stall: judge.Stall{Patience: p.model.settle}}
 	stalled, witnessed := s.current, 0
 	s.current, s.isInterrupted, p.system.hasHungUp = nil, true, true // It does not reconnect.
 	if a.leader == 1 {
@@ -122,13 +123,15 @@ func stallSubscriber(p *player, a attempt) {
 	before := witnessed
 	if victim < 0 {
 		time.Sleep(stall.Patience)
+		stall.blockedSends = p.system.blockedSends()
 	}
 	wasSilent := witnessed == before
 	release()
 	time.Sleep(moment)
+	stall.blameFirstSend(p.system.blockedSends())
 	isStillDelayed := false
 	for n := 0; victim >= 0 && n < fewRepeats && !isStillDelayed; n++ {
-		isStillDelayed = p.isDelayed(victim, &judge.Stall{})
+		isStillDelayed = p.isDelayed(victim, &observedStall{})
 	}
 	switch {
 	case victim >= 0 && !isStillDelayed:
@@ -136,18 +139,36 @@ func stallSubscriber(p *player, a attempt) {
 	case victim < 0 && wasSilent && witnessed > before+fewRepeats: // The drop of a subscriber can be an event too.
 		stall.Victim, stall.Waited = "another subscriber", stall.Patience
 	}
-	p.record.Add(&judge.Op{Move: judge.Move{Actor: judge.Actor{Role: judge.RoleStall, Index: s.step}}, Stall: stall})
+	p.record.Add(&judge.Op{Move: judge.Move{Actor: judge.Actor{Role: judge.RoleStall, Index: s.step}}, Stall: &stall.Stall})
 	if p.check() {
 		checkRecovery(p, a, &judge.Load{Subject: a.load.name, Steps: a.load.steps, How: "when its subscriber stops reading"}, isStillDelayed)
 	}
 }
 
+// observedStall is a stall with the channel sends that were blocked when a client began to wait.
+type observedStall struct {
+	judge.Stall
+	blockedSends []string
+}
+
+// blameFirstSend takes the sends that are still blocked after the stall, which are unrelated to it.
+// Backpressure spreads from the subscriber to the clients, so the first of the other sends is the cause.
+func (s *observedStall) blameFirstSend(unrelated []string) {
+	first := slices.IndexFunc(s.blockedSends, func(line string) bool { return !slices.Contains(unrelated, line) })
+	if first >= 0 && s.blockedSends[first] != s.Cause {
+		s.Cause = s.blockedSends[first]
+		s.Summary = "the first send that blocked is in " + s.Cause
+	}
+}
+
 // isDelayed sends a step. If the step takes much longer than usual, it adds that wait to a record.
-func (p *player) isDelayed(step int, stall *judge.Stall) bool {
-	sent := p.system.now()
+func (p *player) isDelayed(step int, stall *observedStall) bool {
+	sent, observed := p.system.now(), make(chan struct{})
 	late := time.AfterFunc(2*p.model.steps[step].answer.Took+noticeableDelay, func() {
+		defer close(observed)
 		if wait, ok := p.system.requestWaitingSince(sent); ok && stall.Cause == "" {
 			stall.Summary, stall.Cause = wait.Summary, wait.Cause
+			stall.blockedSends = p.system.blockedSends()
 		}
 	})
 	if got := p.send(step); got.IsDeclined() {
@@ -156,6 +177,7 @@ func (p *player) isDelayed(step int, stall *judge.Stall) bool {
 	if late.Stop() {
 		return false
 	}
+	<-observed
 	stall.Waited += p.system.now() - sent
 	return true
 }

@@ -206,6 +206,12 @@ func (s *system) requestWaitingSince(sent time.Duration) (wait simgo.RequestWait
 	return s.withTaker(wait), ok
 }
 
+// blockedSends returns the lines that wait to send on a channel, the longest wait first.
+func (s *system) blockedSends() (lines []string) {
+	inSimulator(func() { lines = s.Programs.Runtime.BlockedSends() })
+	return lines
+}
+
 // isServer reports whether a node runs a program under test. n may be nil.
 func (s *system) isServer(n *kernel.Node) bool { return s.Machines.Injector.IsTested(n) }
 

@@ -140,6 +140,28 @@ func TestStalledSubscriberBlocksAStep(t *testing.T) {
 	tickerWith(waitsForQueue, `blocks other clients when its subscriber stops reading\s+POST / has waited for 20s; it waits at`).expectBug(t)
 }
 
+// The step waits for a hub, and the hub waits for the subscriber. The finding points at the hub,
+// although an unrelated sender has been blocked for longer.
+func TestStalledSubscriberBlocksAHub(t *testing.T) {
+	s := tickerWith(noFlaw, `the first send that blocked is in .*streams_test.go:\d+(?s:.*)queue <- count +// the hub`)
+	s.routes = func(a *app) {
+		k, posts, unused := &ticker{app: a}, make(chan int), make(chan int)
+		go func() { unused <- 0 }()
+		go func() {
+			for count := range posts {
+				var queue chan int
+				if a.locked(func() { queue = k.queue }); queue != nil {
+					queue <- count // the hub
+				}
+			}
+		}()
+		a.HandleFunc("POST /", func(http.ResponseWriter, *http.Request) { posts <- 1 })
+		a.show("GET /", func() any { return object{} })
+		a.HandleFunc("GET /events", k.stream)
+	}
+	s.expectBug(t)
+}
+
 func TestSubscriberLeavesAGoroutine(t *testing.T) {
 	tickerWith(ignoresDeparture, `leaks a goroutine when its subscribers leave\s+streams_test.go:\d+`).expectBug(t)
 }
