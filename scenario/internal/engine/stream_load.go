@@ -151,8 +151,8 @@ type observedStall struct {
 	blockedSends []string
 }
 
-// blameFirstSend takes the sends that are still blocked after the stall, which are unrelated to it.
-// Backpressure spreads from the subscriber to the clients, so the first of the other sends is the cause.
+// blameFirstSend makes the oldest blocked send the cause, because backpressure spreads from the
+// subscriber to the clients. It skips the unrelated sends, which are still blocked after the stall.
 func (s *observedStall) blameFirstSend(unrelated []string) {
 	first := slices.IndexFunc(s.blockedSends, func(line string) bool { return !slices.Contains(unrelated, line) })
 	if first >= 0 && s.blockedSends[first] != s.Cause {
