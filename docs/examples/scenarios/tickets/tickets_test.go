@@ -68,9 +68,14 @@ func TestCorrectServicePasses(t *testing.T) {
 		`note: GET /tickets/{{ticket}} could not be read`)
 }
 
+// A fault at a call site leaves the gap. The package state has the tables for IDs, and THOROUGH=1 adds the races.
 func TestUnsavedIDsMayHaveGaps(t *testing.T) {
+	search := "TestSteps$/call_sites"
+	if os.Getenv("THOROUGH") != "" {
+		search = "TestSteps"
+	}
 	for _, step := range []string{"unsaved", "keys"} {
-		findings.Run(t, "TestSteps", "STEPS=read "+step, "FAULTLINE_SITES=all").Expect(t, false, `count as IDs: tickets\[\].id`)
+		findings.Run(t, search, "STEPS=read "+step, "FAULTLINE_SITES=all").Expect(t, false, `count as IDs: tickets\[\].id`)
 	}
 }
 

@@ -21,6 +21,7 @@ type Result struct {
 }
 
 // Run runs a test of this package with some variables. By default it shrinks nothing and leaves no artifact.
+// It uses workers only with THOROUGH=1, because starting them costs as much as a small search.
 func Run(t *testing.T, test string, variables ...string) Result {
 	t.Helper()
 	return RunIn(t, ".", test, variables...)
@@ -51,9 +52,13 @@ func RunIn(t *testing.T, dir, test string, variables ...string) Result {
 		t.Fatal(err)
 	}
 	inherited := slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "FAULTLINE_") })
+	defaults := []string{"FAULTLINE_SHRINK=off", "FAULTLINE_ARTIFACTS=off"}
+	if os.Getenv("THOROUGH") == "" {
+		defaults = append(defaults, "FAULTLINE_PARALLEL=1")
+	}
 	cmd := exec.Command(self, "-test.v", "-test.run=^"+test+"$")
 	cmd.Dir = dir
-	cmd.Env = slices.Concat(inherited, []string{"FAULTLINE_SHRINK=off", "FAULTLINE_ARTIFACTS=off"}, variables)
+	cmd.Env = slices.Concat(inherited, defaults, variables)
 	output, err := cmd.CombinedOutput()
 	return Result{Output: string(output), Failed: err != nil}
 }
