@@ -134,7 +134,7 @@ func TestSignalPrintsTheFindings(t *testing.T) {
 	if counter.searchesHere(t) {
 		return
 	}
-	cmd := accepting(t, "", "fixed", "FAULTLINE_SEEDS=1000000")
+	cmd := accepting(t, "", "fixed", "FAULTLINE_SEEDS=20000") // Without a finding, the test fails after a few minutes.
 	terminal, err := cmd.StderrPipe()
 	must(err)
 	must(cmd.Start())
