@@ -108,8 +108,12 @@ func simInherit(newg, parent *g) {
 //go:linkname simMarkRunner
 var simMarkRunner = func() { getg().sim.isRunner = true }
 
-//go:linkname simIsRunner
-func simIsRunner() bool { return getg().sim.isRunner }
+// simIsBehindFence reports whether --with forbids the running goroutine to start a process. See sim_fence.go in
+// package net. It reads the environment that the real process began with: a real timer can fire during a simulation,
+// when package syscall holds the environment of a simulated process.
+//
+//go:linkname simIsBehindFence
+func simIsBehindFence() bool { return !getg().sim.isRunner && gogetenv("SIMGO_SUITE_FENCE") == "all" }
 
 // simCount counts something that a goroutine does, and returns a number for this time.
 // Counts begin anew in each span of virtual time, so that one more or less at some time

@@ -27,17 +27,14 @@ func simRefuseProcess() error {
 	if simRefuse("a child process", simProcessAdvice) {
 		return simProcessError{}
 	}
-	if simIsRunner() || simInProgram() {
-		return nil
-	}
-	if fence, _ := Getenv("SIMGO_SUITE_FENCE"); fence == "all" { // see sim_fence.go in package net
+	if !simInProgram() && simIsBehindFence() {
 		return simFenceError{}
 	}
 	return nil
 }
 
-//go:linkname simIsRunner runtime.simIsRunner
-func simIsRunner() bool
+//go:linkname simIsBehindFence runtime.simIsBehindFence
+func simIsBehindFence() bool
 
 // simFenceError is for a package initializer, or its goroutine, that starts a process under faultline test --with.
 type simFenceError struct{}
