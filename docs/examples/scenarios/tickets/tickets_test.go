@@ -68,7 +68,7 @@ func TestCorrectServicePasses(t *testing.T) {
 		`note: GET /tickets/{{ticket}} could not be read`)
 }
 
-// A fault at a call site leaves the gap. The package state has the tables for IDs, and THOROUGH=1 adds the races.
+// A crash during a step leaves a gap, so the test searches the call sites. THOROUGH=1 runs the whole search.
 func TestUnsavedIDsMayHaveGaps(t *testing.T) {
 	search := "TestSteps$/call_sites"
 	if os.Getenv("THOROUGH") != "" {
