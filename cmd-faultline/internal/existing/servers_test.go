@@ -207,7 +207,12 @@ func TestDatabaseIsNeverReal(t *testing.T) {
 		var _, _ = net.Dial("tcp", os.Getenv("ADDRESS"))
 		var _ = exec.Command("touch", "started").Run()
 		func again() { exec.Command("touch", "started").Run() }
-		func init() { go func() { time.Sleep(20 * time.Millisecond); again() }(); time.AfterFunc(20*time.Millisecond, again) }`
+		func init() {
+			go func() { time.Sleep(20 * time.Millisecond); again() }()
+			for i := range time.Duration(500) { // so that some are due during a simulation
+				time.AfterFunc((20+2*i)*time.Millisecond, again)
+			}
+		}`
 	writeFiles(t, dir, map[string]string{"flawed/init_test.go": initializer})
 	result, out = run(t, dir, "--with=postgres", "--seeds=1", "./flawed")
 	if dialed.Load() || !slices.Contains(result.Outcomes[0].Unreached, fmt.Sprint("localhost:", listener.Addr().(*net.TCPAddr).Port)) {

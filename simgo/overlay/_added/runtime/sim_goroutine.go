@@ -58,6 +58,7 @@ type simGoroutine struct {
 	isRunner        bool                  // see simMarkRunner
 	task            uint32                // the request that it serves, or 0; see sim_observe.go
 	woken           bool                  // it comes from a wait of the program; only for those from init
+	slowInSyscalls  bool                  // a simulation does not wait for its system calls; only for those from init
 	frozen          bool                  // until the simulation has ended
 	inRuntime       bool                  // it waits for something of the runtime
 	callers         simCallers            // that it works for, see sim_callers.go
@@ -90,8 +91,9 @@ func simInherit(newg, parent *g) {
 		process:  parent.sim.process,
 		isRunner: parent.sim.isRunner,
 		task:     parent.sim.task,
-		fromInit: newg.bubble == nil && (parent.sim.fromInit || simVars.initializing),
+		fromInit: newg.bubble == nil && parent.simWorksForInit(),
 	}
+	newg.sim.woken = newg.sim.fromInit && parent == getg().m.g0 // a timer has started it
 	if simOn(newg.bubble) {
 		newg.sim.id = simMix(parent.sim.id, simCount(parent, simChildren))
 		newg.sim.fromMain = parent.sim.main
@@ -109,8 +111,7 @@ func simInherit(newg, parent *g) {
 var simMarkRunner = func() { getg().sim.isRunner = true }
 
 // simIsBehindFence reports whether --with forbids the running goroutine to start a process. See sim_fence.go in
-// package net. It reads the environment that the real process began with: a real timer can fire during a simulation,
-// when package syscall holds the environment of a simulated process.
+// package net. It reads the environment that the real process began with, which no initializer can change.
 //
 //go:linkname simIsBehindFence
 func simIsBehindFence() bool { return !getg().sim.isRunner && gogetenv("SIMGO_SUITE_FENCE") == "all" }

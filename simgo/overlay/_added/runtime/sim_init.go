@@ -40,13 +40,18 @@ func simBeginMain() {
 	}
 }
 
+// simWorksForInit reports whether a goroutine initializes the packages of the real process,
+// or descends from an initializer through go statements and timers.
+func (gp *g) simWorksForInit() bool { return gp.sim.fromInit || simVars.initializing }
+
 // begin begins a simulation. It stops goroutines that packages have started before
-// main: these belong to the real process, and would run beside the simulation.
+// main, and the callbacks of their timers: these belong to the real process, and would run
+// beside the simulation.
 //
 // They stop when they wake up from a wait of the program. In the middle of something
 // they could hold a lock of the runtime, such as that of the garbage collector, and the
 // simulation would wait for it forever. Only one that does not wait for long is stopped
-// where it is.
+// where it is, or when it returns from its system call.
 func (v *simVariables) begin() {
 	if !v.on {
 		return
@@ -55,6 +60,9 @@ func (v *simVariables) begin() {
 	v.setFreezing(simFreezeWoken)
 	for tries := 0; tries < 2000 && v.initGoroutineRuns(); tries++ {
 		timeSleep(50_000)
+		if tries >= 100 {
+			simMarkSlowSyscalls()
+		}
 	}
 	v.setFreezing(simFreezeAll)
 	if v.initGoroutineRuns() {
@@ -92,7 +100,9 @@ func (v *simVariables) initGoroutineRuns() (runs bool) {
 			return
 		}
 		switch readgstatus(gp) &^ _Gscan {
-		case _Gdead, _Gsyscall:
+		case _Gdead:
+		case _Gsyscall: // it may hold the lock of a file, such as standard output
+			runs = runs || !gp.sim.slowInSyscalls
 		case _Gwaiting:
 			runs = runs || !gp.simWaitsInProgram()
 		default:
@@ -100,6 +110,26 @@ func (v *simVariables) initGoroutineRuns() (runs bool) {
 		}
 	})
 	return runs
+}
+
+// simMarkSlowSyscalls marks the goroutines of packages that are still in a system call.
+// Such a call may never return, so no later simulation waits for them.
+func simMarkSlowSyscalls() {
+	forEachGRace(func(gp *g) {
+		if gp.sim.fromInit && readgstatus(gp)&^_Gscan == _Gsyscall {
+			gp.sim.slowInSyscalls = true
+		}
+	})
+}
+
+// simAfterSyscall hands a goroutine of a package to the scheduler, which stops it, if a
+// simulation has begun during its system call.
+//
+//go:nosplit
+func simAfterSyscall(gp *g) {
+	if gp.sim.fromInit && simVars.freezing == simFreezeAll {
+		simGoschedInternal()
+	}
 }
 
 // end ends a simulation, and lets the stopped goroutines go on.

@@ -20,6 +20,8 @@ type simTimer struct {
 	stalls bool      // the program has not asked for that sleep, as with a stall or a nap
 	brief  bool      // it was set to simMoment or less; see sim_timer.go
 
+	fromInit bool // its callback stops during a simulation; see sim_init.go
+
 	setting simSetting // see sim_pending.go
 	setBy   uintptr    // see there too
 	setFor  uintptr    // the user's line that has led to setBy; may be 0
