@@ -1,6 +1,7 @@
 package simgo_test
 
 import (
+	"errors"
 	"os"
 	"os/exec"
 	"slices"
@@ -12,61 +13,107 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 )
 
-// withCounters is the argument that makes the real test process start the counters before main.
-const withCounters = "with-counters"
+// Each of these arguments makes the real test process start some endless work before main.
+const (
+	withTimers   = "with-timers"
+	withSyscalls = "with-syscalls"
+)
 
-var timerCount, syscallCount atomic.Int64
+// How many rounds of that work have begun and ended.
+var roundsBegun, roundsEnded atomic.Int64
 
 func init() {
-	if slices.Contains(os.Args, withCounters) {
-		time.AfterFunc(0, countTimers)
-		go countSyscalls()
+	if slices.Contains(os.Args, withTimers) {
+		time.AfterFunc(0, workInTimers)
+	}
+	if slices.Contains(os.Args, withSyscalls) {
+		go workInSyscalls()
 	}
 }
 
-func countTimers() {
-	timerCount.Add(1)
-	time.AfterFunc(time.Millisecond, countTimers)
+// workInTimers starts the next round in the middle of its own round, so that some round is always in progress.
+func workInTimers() {
+	roundsBegun.Add(1)
+	sleepInSyscall(time.Millisecond)
+	time.AfterFunc(0, workInTimers)
+	sleepInSyscall(time.Millisecond)
+	roundsEnded.Add(1)
 }
 
-func countSyscalls() {
+func workInSyscalls() {
 	for {
+		roundsBegun.Add(1)
 		sleepInSyscall(time.Millisecond)
-		syscallCount.Add(1)
+		roundsEnded.Add(1)
 	}
 }
 
 // sleepInSyscall lets real time pass, without a wait that the scheduler sees.
 func sleepInSyscall(d time.Duration) {
-	pause := syscall.NsecToTimespec(d.Nanoseconds())
-	_ = syscall.Nanosleep(&pause, nil) // a signal may end it early
+	left := syscall.NsecToTimespec(d.Nanoseconds())
+	for {
+		if err := syscall.Nanosleep(&left, &left); !errors.Is(err, syscall.EINTR) {
+			return
+		}
+	}
 }
 
-// What an initializer of the real process has started must stop during a simulation, because it would see the package
-// variables of a node. It must continue afterward.
-func TestInitGoroutinesStop(t *testing.T) {
-	if !slices.Contains(os.Args, withCounters) {
-		cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestInitGoroutinesStop$", "-test.timeout=2m", withCounters)
-		if out, err := cmd.CombinedOutput(); err != nil {
-			t.Fatalf("%v\n%s", err, out)
-		}
+// continuesWith reports whether this process has the argument. If not, it runs the test in a process that does.
+func continuesWith(t *testing.T, argument string) bool {
+	t.Helper()
+	if slices.Contains(os.Args, argument) {
+		return true
+	}
+	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$", "-test.timeout=2m", argument)
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Errorf("%v\n%s", err, out)
+	}
+	return false
+}
+
+// checkWorkStops checks that the work stops during a simulation, where it would see the package variables of a node.
+// It returns how many rounds were stopped halfway.
+func checkWorkStops(t *testing.T) (unfinished int64) {
+	t.Helper()
+	var before, after int64
+	simulate(t, kernel.Config{Seed: 1}, func(w *world) { w.AddNode("n1", w.rt.Main(func() {})) }, func(*world) {
+		before = roundsEnded.Load()
+		sleepInSyscall(30 * time.Millisecond)
+		after = roundsEnded.Load()
+		unfinished = roundsBegun.Load() - after
+	}).mustPass(t)
+	if after != before {
+		t.Errorf("%d rounds have ended during a simulation", after-before)
+	}
+	// If the work does not continue, the timeout ends the test here.
+	for roundsEnded.Load() == after {
+		time.Sleep(time.Millisecond)
+	}
+	return unfinished
+}
+
+func TestInitGoroutineStopsAfterASyscall(t *testing.T) {
+	if !continuesWith(t, withSyscalls) {
 		return
 	}
-	for what, count := range map[string]*atomic.Int64{"timers": &timerCount, "system calls": &syscallCount} {
-		for range 3 {
-			var before, after int64
-			simulate(t, kernel.Config{Seed: 1}, func(w *world) { w.AddNode("n1", w.rt.Main(func() {})) }, func(*world) {
-				before = count.Load()
-				sleepInSyscall(30 * time.Millisecond)
-				after = count.Load()
-			}).mustPass(t)
-			if after != before {
-				t.Errorf("%d %s were counted during a simulation", after-before, what)
-			}
-			// If the counter does not continue, the timeout ends the test here.
-			for count.Load() == after {
-				time.Sleep(time.Millisecond)
-			}
+	for range 3 {
+		checkWorkStops(t)
+	}
+}
+
+// A callback may hold a lock, so the simulation lets it finish. A busy machine can make a callback too slow for that.
+func TestInitTimersStopBetweenCallbacks(t *testing.T) {
+	if !continuesWith(t, withTimers) {
+		return
+	}
+	const tries, wanted = 50, 10
+	finished := 0
+	for try := 0; try < tries && finished < wanted; try++ {
+		if checkWorkStops(t) == 0 {
+			finished++
 		}
+	}
+	if finished < wanted {
+		t.Errorf("only %d of %d simulations have let the callbacks finish, want %d", finished, tries, wanted)
 	}
 }

@@ -54,10 +54,10 @@ type simGoroutine struct {
 	wokenFrom       waitReason            // the wait that it had not left when simInterrupt stopped it
 	ended           bool                  // it was killed, and has yet to go
 	poller          uintptr               // where the network poller keeps it while it waits for real input or output
-	fromInit        bool                  // a package started it, before main
+	fromInit        bool                  // it descends from an initializer of the real process; see sim_init.go
 	isRunner        bool                  // see simMarkRunner
 	task            uint32                // the request that it serves, or 0; see sim_observe.go
-	woken           bool                  // it comes from a wait of the program; only for those from init
+	woken           bool                  // it comes from a wait of the program or from a timer; only for those from init
 	slowInSyscalls  bool                  // a simulation does not wait for its system calls; only for those from init
 	frozen          bool                  // until the simulation has ended
 	inRuntime       bool                  // it waits for something of the runtime

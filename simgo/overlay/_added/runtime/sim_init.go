@@ -44,13 +44,20 @@ func simBeginMain() {
 // or descends from an initializer through go statements and timers.
 func (gp *g) simWorksForInit() bool { return gp.sim.fromInit || simVars.initializing }
 
+// How many nanoseconds of real time a simulation waits for the goroutines of initializers.
+const (
+	simWaitStep          = 50_000
+	simWaitForSyscalls   = 5_000_000
+	simWaitForGoroutines = 100_000_000
+)
+
 // begin begins a simulation. It stops goroutines that packages have started before
 // main, and the callbacks of their timers: these belong to the real process, and would run
 // beside the simulation.
 //
 // They stop when they wake up from a wait of the program. In the middle of something
 // they could hold a lock of the runtime, such as that of the garbage collector, and the
-// simulation would wait for it forever. Only one that does not wait for long is stopped
+// simulation would wait for it forever. Only a goroutine that keeps running is stopped
 // where it is, or when it returns from its system call.
 func (v *simVariables) begin() {
 	if !v.on {
@@ -58,9 +65,9 @@ func (v *simVariables) begin() {
 	}
 	v.epoch.Add(1)
 	v.setFreezing(simFreezeWoken)
-	for tries := 0; tries < 2000 && v.initGoroutineRuns(); tries++ {
-		timeSleep(50_000)
-		if tries >= 100 {
+	for waited := 0; waited < simWaitForGoroutines && v.initGoroutineRuns(); waited += simWaitStep {
+		timeSleep(simWaitStep)
+		if waited >= simWaitForSyscalls {
 			simMarkSlowSyscalls()
 		}
 	}
@@ -112,8 +119,9 @@ func (v *simVariables) initGoroutineRuns() (runs bool) {
 	return runs
 }
 
-// simMarkSlowSyscalls marks the goroutines of packages that are still in a system call.
-// Such a call may never return, so no later simulation waits for them.
+// simMarkSlowSyscalls marks the goroutines of initializers that are in a system call now.
+// Such a goroutine may spend its life in system calls, so simulations do not wait for its
+// calls. The mark ends when the goroutine wakes up from a wait of the program.
 func simMarkSlowSyscalls() {
 	forEachGRace(func(gp *g) {
 		if gp.sim.fromInit && readgstatus(gp)&^_Gscan == _Gsyscall {
@@ -122,7 +130,7 @@ func simMarkSlowSyscalls() {
 	})
 }
 
-// simAfterSyscall hands a goroutine of a package to the scheduler, which stops it, if a
+// simAfterSyscall hands an initializer's goroutine to the scheduler, which stops it, if a
 // simulation has begun during its system call.
 //
 //go:nosplit

@@ -18,7 +18,9 @@ func simRunqput(pp *p, gp *g, next bool) bool {
 			return false
 		}
 	}
-	gp.sim.woken = gp.sim.fromInit && gp.simWaitsInProgram()
+	if gp.sim.fromInit && gp.simWaitsInProgram() {
+		gp.sim.woken, gp.sim.slowInSyscalls = true, false
+	}
 	runqput(pp, gp, next)
 	return true
 }
