@@ -230,11 +230,11 @@ const (
 // The kinds of faults at the calls of ordinary Go programs. All but [HangUp] need a [Trigger.Site], act on the call
 // that matches it, and are never inert. A call to which the kind does not apply is no match.
 const (
-	// LoseAnswer lets a request take effect, and ends its connection in place of the answer.
+	// LoseAnswer lets a request take effect, and ends its connection in place of the response.
 	LoseAnswer Kind = "lose-answer"
 	// CutRequest ends a connection after Count bytes (0: one) of a request.
 	CutRequest Kind = "cut-request"
-	// CutAnswer ends a connection after Count bytes (0: one) of an answer. With the [Trigger.Op] "http", it ends
+	// CutAnswer ends a connection after Count bytes (0: one) of a response. With the [Trigger.Op] "http", it ends
 	// only the body of the response, after Count bytes (0: half). That also works with TLS and HTTP/2.
 	CutAnswer Kind = "cut-answer"
 	// HoldCall holds a call up for For. A request is delayed on its way, so it arrives even if its sender has given
@@ -355,7 +355,7 @@ type Trigger struct {
 	// Site matches the calls of ordinary Go programs to files and connections, by the innermost line of your own
 	// modules that has led to them. "save" is any line of a function or method of that name, "save+3" is the third
 	// line below its start, and "store.go:139" is a line of a file. "save < upload" also names the calling line. "*" is
-	// any line. With After, a request is over when its answer begins to arrive.
+	// any line. With After, a request is over when its response begins to arrive.
 	Site string
 }
 

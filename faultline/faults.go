@@ -106,7 +106,7 @@ func (w *World) CrashProfile(p simdisk.Profile, nodes ...*Node) {
 // [World.Supervise] says so. Every other panic that nothing recovers fails the run.
 //
 // A panic in an HTTP handler fails the run too, unless its value is [net/http.ErrAbortHandler]. So does a runtime
-// error that a middleware recovers and answers with status 500. If such a panic is deliberate, the process goes on.
+// error that a middleware recovers and turns into status 500. If such a panic is deliberate, the process goes on.
 func (w *World) FailStop(deliberate func(n *Node, message string) bool) {
 	if !w.before("FailStop") || deliberate == nil {
 		return

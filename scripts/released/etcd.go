@@ -24,7 +24,7 @@ var etcdBugs = []bug{
 		Module: "go.etcd.io/etcd/server/v3", With: "v3.5.5", Without: "v3.5.6", Clean: "v3.7.4", Together: etcdModules, Unpinned: etcdUnpinned,
 	},
 	{
-		Name: "etcd-stale-read", What: "a leader that was replaced answers a read with an old value",
+		Name: "etcd-stale-read", What: "a leader that was replaced responds to a read with an old value",
 		Harness: "harness-etcd", Test: "TestStaleRead", Failure: "revisions never go back",
 		Module: "go.etcd.io/etcd/server/v3", With: "v3.6.8", Without: "v3.6.9", Together: etcdModules, Unpinned: etcdUnpinned,
 	},

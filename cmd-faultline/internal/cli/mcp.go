@@ -23,7 +23,7 @@ func mcpCommand(s *session) *cobra.Command {
 	c.Flags().StringVar(&o.artifacts, "artifacts", "", "`DIR`: root of the artifacts; where faultline writes them if not given")
 	c.Flags().StringVar(&o.module, "module", ".", "`DIR`: the module under test")
 	c.Flags().DurationVar(&o.timeout, "timeout", 5*time.Minute, "`TIME`: real time that one command may take")
-	c.Flags().IntVar(&o.bytes, "max-bytes", 32<<10, "`N`: length of an answer in bytes, at least 1000")
+	c.Flags().IntVar(&o.bytes, "max-bytes", 32<<10, "`N`: length of a response in bytes, at least 1000")
 	return c
 }
 

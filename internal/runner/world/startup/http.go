@@ -60,7 +60,7 @@ func checkResponse(from *bufio.Reader) error {
 		digits, _, _ := strings.Cut(strings.TrimSpace(status), " ")
 		code, err := strconv.Atoi(digits)
 		if !strings.HasPrefix(version, "HTTP/") || len(digits) != 3 || err != nil {
-			return fmt.Errorf("the answer is not HTTP: %.80q", line)
+			return fmt.Errorf("the response is not HTTP: %.80q", line)
 		}
 		if _, err := r.ReadMIMEHeader(); err != nil {
 			return err

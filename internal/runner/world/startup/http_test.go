@@ -16,7 +16,7 @@ func TestCheckResponse(t *testing.T) {
 		"HTTP/1.1 103 Early Hints\r\n\r\nHTTP/1.1 503 Starting\r\n\r\n": "503 Starting",
 		"HTTP/1.1 200 OK\r\nDate: today\r\n":                            "EOF",
 		"":                                                              "EOF",
-		"-ERR 200 commands\r\n":                                         `the answer is not HTTP: "-ERR 200 commands"`,
+		"-ERR 200 commands\r\n":                                         `the response is not HTTP: "-ERR 200 commands"`,
 	} {
 		if got := fmt.Sprint(checkResponse(bufio.NewReader(strings.NewReader(response)))); got != want {
 			t.Errorf("%q gives %s, want %s", response, got, want)
