@@ -78,6 +78,10 @@ var kinds = []*kind{
 		trials: stalledSubscribers, runs: runsOfStall, disturb: stallSubscriber, endsInAnyState: true,
 	},
 	{
+		noun:   noun{"idle subscriber", "idle subscribers"},
+		trials: idleSubscribers, runs: oneRun, disturb: publishLate, endsInAnyState: true,
+	},
+	{
 		noun:   noun{"series of subscribers", "series of subscribers"},
 		trials: departures, runs: smallAndLarge, disturb: comeAndGo, endsInAnyState: true, watchesCalls: true,
 	},

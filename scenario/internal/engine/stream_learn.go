@@ -71,6 +71,9 @@ func streamModelOf(early, late listening) streamModel {
 	return m
 }
 
+// idleStreamLimit ends the wait of a subscriber while no step is sent.
+var idleStreamLimit = limit{longestWait, eventsToWatch / 4}
+
 // listen subscribes, sends some later steps, and waits.
 func (l *learner) listen(step int, later []int) (heard listening) {
 	l.observe(variation{}, func(c *client) {
@@ -84,7 +87,7 @@ func (l *learner) listen(step int, later []int) (heard listening) {
 		greetings := len(events)
 		sendSlowly(c, later)
 		rest, began := len(events), c.system.now()
-		c.system.poll(limit{longestWait, eventsToWatch / 4}, func() bool { return conn.end != nil })
+		c.system.poll(idleStreamLimit, func() bool { return conn.end != nil })
 		inSimulator(func() {
 			heard.ofSteps, heard.recurring = events[greetings:rest], feed.Recurring(events[rest:], times[rest:], c.system.now()-began)
 		})

@@ -142,8 +142,12 @@ func (p *player) proveSubscribers(a attempt) {
 }
 
 func (m *model) causesEvents(step int) bool {
+	return slices.ContainsFunc(m.scenario.streams, func(s *Stream) bool { return m.causesEventsIn(s, step) })
+}
+
+func (m *model) causesEventsIn(s *Stream, step int) bool {
 	return m.scenario.steps[step].stream == nil && slices.ContainsFunc(m.scenario.reads, func(read *action) bool {
-		return read.stream != nil && m.spec.Steps[step].Changes(state.Field{Read: read.name})
+		return read.stream == s && m.spec.Steps[step].Changes(state.Field{Read: read.name})
 	})
 }
 

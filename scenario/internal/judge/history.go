@@ -24,6 +24,7 @@ const (
 	RoleReconnect             // A subscriber replaces its connection.
 	RoleStall                 // A subscriber stops reading.
 	RoleResume                // All subscribers drop their events so far, so that later events can be compared.
+	RoleIdle                  // A subscriber waits for a long time, and then a step is sent.
 )
 
 // Actor is a role with an index, such as of a step, a read or a job. A wait has the index of its job,
@@ -89,6 +90,7 @@ type Op struct {
 	Load     *Load
 	Shutdown *Shutdown
 	Stall    *Stall
+	LateStep *LateStep
 }
 
 // Add appends operations that have overlapped, or a single operation.

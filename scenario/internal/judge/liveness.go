@@ -48,6 +48,7 @@ func (j *judge) everythingEnds() *Failure {
 			return notRecovered(op)
 		}
 	}
+	j.remarkOnIdleSubscribers()
 	return cmp.Or(j.shutdownsAreGraceful(), j.stallsBlockNobody())
 }
 

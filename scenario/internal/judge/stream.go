@@ -44,6 +44,22 @@ func (j *judge) stallsBlockNobody() *Failure {
 	return nil
 }
 
+// LateStep is a step that has succeeded after a subscriber's long wait. Without that wait, it causes an event.
+type LateStep struct {
+	Step   int
+	Waited time.Duration
+	// HasEvent says that an event has followed, on the connection that the subscriber had before the step.
+	HasEvent bool
+}
+
+func (j *judge) remarkOnIdleSubscribers() {
+	for _, op := range opsOf(j.history.Groups).with(RoleIdle) {
+		if late := op.LateStep; !late.HasEvent {
+			j.tolerate(subscriptionExpires, j.Steps[op.Index].Name, j.Steps[late.Step].Name, late.Waited)
+		}
+	}
+}
+
 // subscriberBefore returns the operation of a subscriber that is to blame for a state, or nil. The
 // first state after a race belongs to that race, unless the subscriber has reconnected.
 func (j *judge) subscriberBefore(at *Op) *Op {

@@ -47,6 +47,7 @@ const (
 	eventsAroundBreak
 	eventBesideSnapshot
 	waitsForSubscriber
+	subscriptionExpires
 	exitsDuringUpgrade
 	migratesInBackground
 	releaseFailsAlone
@@ -303,6 +304,13 @@ var tolerances = [...]struct {
 		reason:   "A service may wait briefly before it drops a subscriber.",
 		severity: Warning,
 		format:   "a subscriber of %s that stops reading delays %s for a while; give each subscriber a queue",
+	},
+	subscriptionExpires: {
+		what:     "A subscriber that has been idle for up to an hour gets no event for a step.",
+		reason:   "The subscription or the step's item may expire.",
+		severity: Warning,
+		format: "a subscriber of %s misses the event of %s after waiting for %v; unless the subscription " +
+			"should expire, look for a deadline such as http.Server.WriteTimeout",
 	},
 
 	// Upgrades

@@ -6,6 +6,7 @@ import (
 	"net"
 	"net/http"
 	"runtime"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -26,7 +27,11 @@ const (
 	closesQueueEarly
 	ignoresShutdown
 	floods
+	expiresInPlace
+	keepsWriteDeadline // both forms have it
 )
+
+const queueLength = 8
 
 // ticker is a service that counts posts, and streams each new count to one client.
 type ticker struct {
@@ -41,7 +46,7 @@ func (k *ticker) has(f flaw) bool { return k.hasBug && k.flaw == f }
 func (k *ticker) post() {
 	count := load[int]() + 1
 	save(count)
-	if k.queue != nil && (len(k.queue) < cap(k.queue) || k.has(waitsForQueue)) {
+	if k.queue != nil && (len(k.queue) < queueLength || k.has(waitsForQueue)) {
 		k.queue <- count
 	}
 }
@@ -71,7 +76,7 @@ func (k *ticker) unsubscribe(queue chan int) {
 
 func (k *ticker) stream(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Type", "text/event-stream")
-	queue, gone := make(chan int, 8), r.Context().Done()
+	queue, gone := make(chan int, queueLength), r.Context().Done()
 	k.subscribe(queue)
 	defer k.unsubscribe(queue)
 	var heartbeats <-chan time.Time
@@ -82,6 +87,10 @@ func (k *ticker) stream(w http.ResponseWriter, r *http.Request) {
 		heartbeats = time.Tick(time.Millisecond)
 	case k.has(ignoresDeparture):
 		gone = nil
+	case k.has(expiresInPlace):
+		defer time.AfterFunc(time.Hour, func() { k.locked(func() { k.queue = make(chan int) }) }).Stop()
+	case k.flaw == keepsWriteDeadline:
+		must(http.NewResponseController(w).SetWriteDeadline(time.Now().Add(10 * time.Minute)))
 	}
 	for {
 		select {
@@ -124,8 +133,13 @@ func tickerWith(f flaw, bug string, faults ...fault.Kind) service {
 // All flaws have this fixed form.
 func TestCorrectStream(t *testing.T) {
 	s := tickerWith(noFlaw, "", fault.Terminate, fault.Kill, fault.HangUp, fault.LoseAnswer)
-	s.fixed = `count as heartbeats of GET /events: {"ping"`
-	s.check(t)
+	if s.searchesHere(t) {
+		return
+	}
+	output := expect(t, "fixed", `1 idle subscriber(?s:.*)count as heartbeats of GET /events: {"ping"`)
+	if strings.Contains(output, "misses the event") || strings.Contains(output, "no idle subscriber") {
+		t.Errorf("the idle subscriber must get its event:\n%s", output)
+	}
 }
 
 func TestStreamMissesAnEvent(t *testing.T) {
@@ -160,6 +174,18 @@ func TestStalledSubscriberBlocksAHub(t *testing.T) {
 		a.HandleFunc("GET /events", k.stream)
 	}
 	s.expectBug(t)
+}
+
+// The deadline works like http.Server.WriteTimeout. It may be intended, so the search passes with a warning.
+func TestStreamOutlivesItsWriteDeadline(t *testing.T) {
+	s := tickerWith(keepsWriteDeadline, "")
+	s.fixed = `WARNING: a subscriber of GET /events misses the event of POST / after waiting for 1h6m`
+	s.check(t)
+}
+
+// An old subscription leaves a queue behind that nobody reads.
+func TestExpiredSubscriberBlocksAStep(t *testing.T) {
+	tickerWith(expiresInPlace, `GET /events stops the service when its subscriber has been idle`).expectBug(t)
 }
 
 func TestSubscriberLeavesAGoroutine(t *testing.T) {
