@@ -4,6 +4,7 @@ import (
 	"errors"
 	"os"
 	"os/exec"
+	"os/signal"
 	"slices"
 	"sync/atomic"
 	"syscall"
@@ -17,10 +18,13 @@ import (
 const (
 	withTimers   = "with-timers"
 	withSyscalls = "with-syscalls"
+	withSignals  = "with-signals"
 )
 
 // How many rounds of that work have begun and ended.
 var roundsBegun, roundsEnded atomic.Int64
+
+var realSignals = make(chan os.Signal, 1)
 
 func init() {
 	if slices.Contains(os.Args, withTimers) {
@@ -28,6 +32,9 @@ func init() {
 	}
 	if slices.Contains(os.Args, withSyscalls) {
 		go workInSyscalls()
+	}
+	if slices.Contains(os.Args, withSignals) {
+		signal.Notify(realSignals, syscall.SIGUSR1)
 	}
 }
 
@@ -116,4 +123,29 @@ func TestInitTimersStopBetweenCallbacks(t *testing.T) {
 	if finished < wanted {
 		t.Errorf("only %d of %d simulations have let the callbacks finish, want %d", finished, tries, wanted)
 	}
+}
+
+// An initializer can start the goroutine that receives signals. Ctrl-C must still reach the test during a simulation.
+func TestInitDoesNotStopSignals(t *testing.T) {
+	if !continuesWith(t, withSignals) {
+		return
+	}
+	received, pid := realSignals, os.Getpid()
+	// After a first signal, that goroutine is sure to have started.
+	if err := syscall.Kill(pid, syscall.SIGUSR1); err != nil {
+		t.Fatal(err)
+	}
+	<-received
+	simulate(t, kernel.Config{Seed: 1}, func(w *world) { w.AddNode("n1", w.rt.Main(func() {})) }, func(*world) {
+		if err := syscall.Kill(pid, syscall.SIGUSR1); err != nil {
+			t.Error(err)
+		}
+		const mostTries = 30_000
+		for try := 0; len(received) == 0 && try < mostTries; try++ {
+			sleepInSyscall(time.Millisecond)
+		}
+		if len(received) == 0 {
+			t.Error("no signal has arrived during the simulation")
+		}
+	}).mustPass(t)
 }
