@@ -130,10 +130,10 @@ const (
 	// LoseReply is [DropMessage] for messages to nodes outside the group "servers", such as the reply
 	// to a completed request.
 	LoseReply Kind = "lose-reply"
-	// StreamRefuse makes each node answer dials as if nobody listened, for For.
+	// StreamRefuse makes each node refuse dials as if nobody listened, for For.
 	// Inert: nobody dialed what it listens for.
 	StreamRefuse Kind = "stream-refuse"
-	// StreamHang makes each node not answer dials for For. Inert: nobody dialed.
+	// StreamHang makes each node ignore dials for For. Inert: nobody dialed.
 	StreamHang Kind = "stream-hang"
 	// StreamReset resets all connections of each node. With the Profile "clean" it closes them in good
 	// order instead, so that the peers read the end of the stream and no error. Inert: it had none.

@@ -13,7 +13,7 @@ import (
 )
 
 // Harm is what faults have done to a call of a program. Many faults do the same harm: a partition, a lost
-// packet and a slow peer all leave a request without its answer.
+// packet and a slow peer all leave a request without its response.
 //
 // Harm serves faultline's runner, and may change in any release.
 type Harm struct {

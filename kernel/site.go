@@ -51,7 +51,7 @@ type Call struct {
 	Protocol string // "redis", "smtp" or "grpc", if the connection has begun like that
 	Sent     Extent // from this call until data is read; it grows after the announcement
 	Received Extent // from then until the next call
-	Asked    Time   // when an answer's request began to arrive
+	Asked    Time   // when a response's request began to arrive
 	Closed   bool   // the program has since closed the connection that this call has dialed
 
 	// These fields are for OpHTTP.
@@ -64,16 +64,16 @@ type Call struct {
 	// A watcher sets these fields to change the call.
 	Err      error               // a call to a file fails with this syscall.Errno, and has no effect
 	Status   int                 // an OpHTTP call gets this status, and sends nothing
-	CutAfter int                 // the body of the answer to an OpHTTP call ends after so many bytes; -1 for half
+	CutAfter int                 // the body of the response to an OpHTTP call ends after so many bytes; -1 for half
 	Hold     func(resume func()) // the call waits until resume is called, in a later event
-	Then     []func()            // are called when the call is over; a request is over when its answer begins
+	Then     []func()            // are called when the call is over; a request is over when its response begins
 }
 
-// Extent is the size of a request or an answer.
+// Extent is the size of a request or a response.
 type Extent struct {
 	Bytes  int
 	Head   int // how many of the bytes are the header of an HTTP/1 message
-	Status int // of an HTTP/1 answer; 0 for other messages
+	Status int // of an HTTP/1 response; 0 for other messages
 }
 
 // Code is the place of a call in a program.

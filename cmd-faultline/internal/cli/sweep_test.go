@@ -112,7 +112,7 @@ func TestSweepWarnsOnStderr(t *testing.T) {
 		switch {
 		case strings.Contains(line, "no worker takes the seeds"):
 			server.Shutdown()
-		case strings.Contains(line, "does not answer"):
+		case strings.Contains(line, "does not respond"):
 			stop()
 		}
 	})

@@ -64,10 +64,10 @@ func Connect(urls, credentials string, say func(string)) (*Queue, error) {
 	options := []nats.Option{
 		nats.DisconnectErrHandler(func(c *nats.Conn, _ error) {
 			if !c.IsClosed() {
-				say(fmt.Sprintf("the queue at %s does not answer; waiting for it, nothing is lost", q.name))
+				say(fmt.Sprintf("the queue at %s does not respond; waiting for it, nothing is lost", q.name))
 			}
 		}),
-		nats.ReconnectHandler(func(*nats.Conn) { say(fmt.Sprintf("the queue at %s answers again", q.name)) }),
+		nats.ReconnectHandler(func(*nats.Conn) { say(fmt.Sprintf("the queue at %s responds again", q.name)) }),
 	}
 	if credentials != "" {
 		options = append(options, nats.UserCredentials(credentials))

@@ -115,7 +115,7 @@ func (c *Campaign) Run(ctx context.Context, binaries []*Binary) error {
 		return err
 	}
 	if c.seeds == 0 && c.unanswered.Load() > 0 && c.Queue.Shared() {
-		return fmt.Errorf("no seed ran in %v, because no worker answered; start one with 'faultline worker --nats %s', or raise --processes", c.For, c.Queue.Name())
+		return fmt.Errorf("no seed ran in %v, because no worker responded; start one with 'faultline worker --nats %s', or raise --processes", c.For, c.Queue.Name())
 	}
 	return nil
 }

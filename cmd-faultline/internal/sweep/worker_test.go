@@ -227,7 +227,7 @@ func TestQueueIsDown(t *testing.T) {
 		t.Fatal(err)
 	}
 	wantWhole(t, c)
-	if !h.has("does not answer; waiting for it") || !h.has("answers again") {
+	if !h.has("does not respond; waiting for it") || !h.has("responds again") {
 		t.Errorf("people are told\n%s", h.text)
 	}
 }
@@ -355,7 +355,7 @@ func TestNoSeedRan(t *testing.T) {
 	err := realtime.Stretch(200*time.Millisecond, func(limit time.Duration) error {
 		c, _ = shared(t, url, 0)
 		c.For = limit
-		want := "no seed ran in " + limit.String() + ", because no worker answered; start one with 'faultline worker --nats " + url + "', or raise --processes"
+		want := "no seed ran in " + limit.String() + ", because no worker responded; start one with 'faultline worker --nats " + url + "', or raise --processes"
 		if err := c.Run(t.Context(), []*Binary{b}); fmt.Sprint(err) != want {
 			return fmt.Errorf("the error is %w, want %s", err, want)
 		}

@@ -35,7 +35,7 @@ func findEngine(names []string) (*Launcher, error) {
 		}
 		info, err := ask(name, nil, "info")
 		if err != nil {
-			why = fmt.Sprintf("ordinary Go programs run in a Linux container here, and %s does not answer; start it, and run the test again\n%v", name, err)
+			why = fmt.Sprintf("ordinary Go programs run in a Linux container here, and %s does not respond; start it, and run the test again\n%v", name, err)
 			continue
 		}
 		l := &Launcher{command: []string{name}, image: cmp.Or(os.Getenv(ImageVariable), emptyImage), lima: nameOf(name) != "finch" && inLima.Match(info)}

@@ -94,7 +94,7 @@ func TestMissingEngineSaysWhatToDo(t *testing.T) {
 	}
 	for setting, want := range map[string]string{
 		"docker":    "docker is not in PATH; install Docker or Podman",
-		"container": "podman does not answer; start it, and run the test again\npodman info: exit status 125: no machine",
+		"container": "podman does not respond; start it, and run the test again\npodman info: exit status 125: no machine",
 		"lima":      `FAULTLINE_LAUNCHER="lima" names no command`,
 	} {
 		t.Setenv(Variable, setting)
