@@ -19,7 +19,8 @@ func (api *API) Stream(request string, headers ...string) *Stream {
 // event to emit, which takes the values that a [Func] may return.
 //
 // The function must return when the stream breaks, and when the call's context ends. It should dial
-// a connection of its own and close that connection, so that the search can stall it.
+// a connection of its own and close that connection, so that the search can stall it. If the server
+// finishes the stream cleanly, the function should return nil or [io.EOF].
 type StreamFunc func(c *Call, emit func(event any)) error
 
 // Stream adds a subscriber that is a Go function. Reports use its name.

@@ -142,7 +142,8 @@ func (m *model) warnings() []string {
 		m.shutdownWarning(),
 		listOf("a step changes these fields on only one replica; if they are no statistics, the other replica is stale",
 			slices.Compact(slices.Sorted(slices.Values(namesOf(m.spec.Local))))),
-		listOf("the service ends these streams by itself, so their events are not compared; list them with Read", m.endingStreams()),
+		listOf("the service ends these streams by itself, so their events are not compared; "+
+			"if that is intended, list them with Read", m.endingStreams()),
 		listOf("no read can see these steps, so add a Read that shows them", m.unseenSteps()),
 		listOf("these reads show nothing that can be compared, so let them return plain data that a step changes", blind),
 		listOf("steps change these numbers and a clean restart resets them, so store them if they must be durable; "+

@@ -79,7 +79,7 @@ var kinds = []*kind{
 	},
 	{
 		noun:   noun{"idle subscriber", "idle subscribers"},
-		trials: idleSubscribers, runs: oneRun, disturb: publishLate, endsInAnyState: true,
+		trials: idleSubscribers, runs: oneRun, disturb: idleAndPublish, endsInAnyState: true,
 	},
 	{
 		noun:   noun{"series of subscribers", "series of subscribers"},

@@ -49,7 +49,7 @@ func (s *Scenario) Stream(name string, f StreamFunc) *Stream {
 				conn.emit(feed.Event{Data: got.Body})
 			}
 		}
-		return s.callFunction(func(c *Call) (any, error) { return "", f(c, emit) }, conn.call)
+		return s.callFunction(func(c *Call) (any, error) { return "", conn.unlessCleanEnd(f(c, emit)) }, conn.call)
 	})
 }
 
@@ -96,5 +96,5 @@ func (r *request) receive(conn *connection) *answer {
 		return got
 	}
 	conn.open()
-	return answerOf("", feed.Read(response, conn.count, conn.emit))
+	return answerOf("", conn.unlessCleanEnd(feed.Read(response, conn.count, conn.emit)))
 }

@@ -2,6 +2,8 @@ package engine
 
 import (
 	"context"
+	"errors"
+	"io"
 	"slices"
 	"time"
 
@@ -74,6 +76,15 @@ func (c *connection) open() {
 func (c *connection) isUp() bool { return c != nil && c.isOpen && c.end == nil }
 func (c *connection) isRefused() bool {
 	return !c.isOpen && c.end != nil && !c.end.OK() && c.mistake == ""
+}
+
+// unlessCleanEnd returns the error that has ended a stream, or nil if the server has finished the stream.
+// An end during the handshake stays an error.
+func (c *connection) unlessCleanEnd(err error) error {
+	if errors.Is(err, io.EOF) && (c.isOpen || time.Since(c.began) > handshakeTime) {
+		return nil
+	}
+	return err
 }
 
 // close ends the connection, which may be nil. The server gets no goodbye, only the end of the socket.

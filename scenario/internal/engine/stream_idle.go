@@ -1,44 +1,65 @@
 package engine
 
-import "github.com/hmdsefi/faultline/scenario/internal/judge"
+import (
+	"time"
 
-// idleSubscribers returns a trial for each stream. Its load is the first step that causes an event in that stream.
+	"github.com/hmdsefi/faultline/scenario/internal/judge"
+)
+
+// idleSubscribers returns a trial for each stream. Its publisher is the first step that causes an
+// event in that stream, if there is such a step.
 func idleSubscribers(m *model) (trials []*trial) {
 	for _, s := range m.scenario.streams {
-		for step := s.step + 1; step < len(m.steps); step++ {
+		t := trialOfStream(m, s, "an idle subscriber of")
+		t.before, t.publishers = append(t.before, s.step), nil
+		for step := s.step + 1; step < len(m.steps) && t.publishers == nil; step++ {
 			if m.causesEventsIn(s, step) {
-				t := trialOfStream(m, s, "an idle subscriber of")
 				t.before, t.publishers = judge.FirstSteps(step).Steps(), []int{step}
-				trials = append(trials, t)
-				break
 			}
 		}
+		trials = append(trials, t)
 	}
 	return trials
 }
 
-// publishLate lets the deadlines of a subscription pass, and then sends a step. No reference can
+// idleAndPublish lets the deadlines of a subscription pass, and then sends a step. No reference can
 // vouch for the events, because the same deadlines would pass in a reference run.
-func publishLate(p *player, a attempt) {
-	s, step := p.streamOf(a.sides[0]), a.publishers[0]
+func idleAndPublish(p *player, a attempt) {
+	s, idle := p.streamOf(a.sides[0]), &judge.Idle{}
+	conn := s.current
 	p.announce("stays subscribed to " + s.name + ", and waits")
-	waited := p.system.poll(idleStreamLimit, func() bool { return false })
-	p.system.poll(forAsLongAs(p.model.settle), func() bool { return s.current.end == nil }) // It may be reconnecting.
-	hasEnded := s.current.end != nil
+	p.system.poll(idleStreamLimit, func() bool { return conn.end != nil })
+	idle.Age = time.Since(conn.began).Round(time.Second)
 	s.events, s.size, s.isInterrupted = nil, 0, false
-	switch got := p.send(step); {
+	if publishLate(p, a, idle.Age) {
+		step := a.publishers[0]
+		isOver := func() bool { return len(s.events) > 0 || conn.end != nil }
+		if p.system.poll(forAsLongAs(2*(p.model.settle+p.model.steps[step].restsAfter)), isOver); !isOver() {
+			idle.MissedStep = p.steps[step].name
+		}
+	}
+	if conn.end != nil {
+		idle.End = &conn.end.Answer
+	}
+	p.record.Add(&judge.Op{Move: judge.Move{Actor: judge.Actor{Role: judge.RoleIdle, Index: s.step}}, Idle: idle})
+}
+
+// publishLate sends the step after the wait, and reports whether an event should follow.
+func publishLate(p *player, a attempt, waited time.Duration) bool {
+	const unchecked = "the events of an idle subscriber of %s were not checked, because "
+	if a.publishers == nil {
+		p.remark(judge.Note, unchecked+"no later step was seen to cause an event", a.name)
+		return false
+	}
+	got := p.send(a.publishers[0])
+	switch {
+	case got.isAsListed:
 	case got.IsMissing():
 		checkRecovery(p, a, &judge.Load{Subject: a.load.name, Steps: a.load.steps, How: "when its subscriber has been idle"}, true)
-	case !got.isAsListed:
-		p.remark(judge.Note, "no idle subscriber of %s was checked, because %s gets another response after %v", s.name, got.Request, waited)
-	case hasEnded:
-		p.remark(judge.Note, "no idle subscriber of %s was checked, because it cannot reconnect after %v", s.name, waited)
+	case got.IsServerFailure():
+		p.remark(judge.Warning, unchecked+"%s fails with %v after %v; check that error", a.name, got.Request, &got.Answer, waited)
 	default:
-		late := &judge.LateStep{Step: step, Waited: waited}
-		p.system.poll(forAsLongAs(2*(p.model.settle+p.model.steps[step].restsAfter)), func() bool {
-			late.HasEvent = len(s.events) > 0
-			return late.HasEvent
-		})
-		p.record.Add(&judge.Op{Move: judge.Move{Actor: judge.Actor{Role: judge.RoleIdle, Index: s.step}}, LateStep: late})
+		p.remark(judge.Note, unchecked+"%s gets %v after %v", a.name, got.Request, &got.Answer, waited)
 	}
+	return got.isAsListed
 }

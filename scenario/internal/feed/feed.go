@@ -50,7 +50,7 @@ func IsAccepted(r *http.Response) bool {
 }
 
 // Read passes the events of an accepted response to emit, until the stream ends. It asks allows
-// before it takes more bytes. An event that is cut off is dropped.
+// before it takes more bytes. An event that is cut off is dropped. The error is [io.EOF] after a clean end.
 func Read(r *http.Response, allows func(bytes int) bool, emit func(Event)) error {
 	body := bufio.NewReader(limited{r.Body, allows})
 	if socket, ok := r.Body.(io.Writer); ok && isWebSocket(r.Request) {

@@ -1,6 +1,7 @@
 package feed
 
 import (
+	"errors"
 	"io"
 	"net/http"
 	"slices"
@@ -57,6 +58,14 @@ func TestHeartbeats(t *testing.T) {
 	} {
 		if got := slices.ContainsFunc(patterns, func(p Pattern) bool { return p.Matches(Event{Data: []byte(data)}) }); got != want {
 			t.Errorf("%s counts as a heartbeat: %v, want %v", data, got, want)
+		}
+	}
+}
+
+func TestWebSocketEndsCleanlyOnlyWithACloseFrame(t *testing.T) {
+	for frames, want := range map[string]error{"\x81\x01a\x88\x00": io.EOF, "\x81\x01a": io.ErrUnexpectedEOF} {
+		if err := readMessages(strings.NewReader(frames), io.Discard, func(Event) {}); !errors.Is(err, want) {
+			t.Errorf("the frames %q end with %v, want %v", frames, err, want)
 		}
 	}
 }

@@ -32,6 +32,9 @@ func readMessages(r io.Reader, w io.Writer, emit func(Event)) error {
 	var message []byte
 	for {
 		head, payload, err := readFrame(r)
+		if errors.Is(err, io.EOF) {
+			return io.ErrUnexpectedEOF // A WebSocket ends with a close frame.
+		}
 		if err != nil {
 			return err
 		}

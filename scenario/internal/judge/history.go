@@ -90,7 +90,7 @@ type Op struct {
 	Load     *Load
 	Shutdown *Shutdown
 	Stall    *Stall
-	LateStep *LateStep
+	Idle     *Idle
 }
 
 // Add appends operations that have overlapped, or a single operation.

@@ -44,18 +44,27 @@ func (j *judge) stallsBlockNobody() *Failure {
 	return nil
 }
 
-// LateStep is a step that has succeeded after a subscriber's long wait. Without that wait, it causes an event.
-type LateStep struct {
-	Step   int
-	Waited time.Duration
-	// HasEvent says that an event has followed, on the connection that the subscriber had before the step.
-	HasEvent bool
+// Idle is what has happened to one connection of a subscriber, during a long wait and a step after it.
+type Idle struct {
+	// Age is how old the connection was at the end of the wait.
+	Age time.Duration
+	// End says how the connection has ended. It is nil if the connection is still open.
+	End *Answer
+	// MissedStep names the step if its event has not arrived on the open connection. It is empty otherwise.
+	MissedStep string
 }
 
+// remarkOnIdleSubscribers names the tolerances for subscriptions that have not lasted.
 func (j *judge) remarkOnIdleSubscribers() {
 	for _, op := range opsOf(j.history.Groups).with(RoleIdle) {
-		if late := op.LateStep; !late.HasEvent {
-			j.tolerate(subscriptionExpires, j.Steps[op.Index].Name, j.Steps[late.Step].Name, late.Waited)
+		switch idle, stream := op.Idle, j.Steps[op.Index].Name; {
+		case idle.MissedStep != "":
+			j.tolerate(subscriptionExpires, stream, idle.Age, idle.MissedStep)
+		case idle.End == nil:
+		case idle.End.OK():
+			j.tolerate(eventsAroundBreak, stream)
+		default:
+			j.tolerate(streamBreaks, stream, idle.Age, idle.End)
 		}
 	}
 }

@@ -48,6 +48,7 @@ const (
 	eventBesideSnapshot
 	waitsForSubscriber
 	subscriptionExpires
+	streamBreaks
 	exitsDuringUpgrade
 	migratesInBackground
 	releaseFailsAlone
@@ -65,6 +66,8 @@ const (
 	Note    Severity = "note"    // Only go test -v shows it.
 	Warning Severity = "warning" // It may be a bug.
 )
+
+const adviceOnDeadlines = "unless that is intended, exempt the stream from deadlines such as http.Server.WriteTimeout"
 
 // tolerances is the table of all tolerances. A test keeps the manual's table equal to it.
 var tolerances = [...]struct {
@@ -306,11 +309,16 @@ var tolerances = [...]struct {
 		format:   "a subscriber of %s that stops reading delays %s for a while; give each subscriber a queue",
 	},
 	subscriptionExpires: {
-		what:     "A subscriber that has been idle for up to an hour gets no event for a step.",
+		what:     "A subscriber that has been idle gets no event for a step.",
 		reason:   "The subscription or the step's item may expire.",
 		severity: Warning,
-		format: "a subscriber of %s misses the event of %s after waiting for %v; unless the subscription " +
-			"should expire, look for a deadline such as http.Server.WriteTimeout",
+		format:   "a subscriber of %s that has been idle for %v gets no event for %s; " + adviceOnDeadlines,
+	},
+	streamBreaks: {
+		what:     "The connection of an idle subscriber ends with an error.",
+		reason:   "A service may limit the age of its connections.",
+		severity: Warning,
+		format:   "the connection of an idle subscriber of %s breaks within %v, with %v; " + adviceOnDeadlines,
 	},
 
 	// Upgrades

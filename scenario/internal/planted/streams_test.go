@@ -1,6 +1,7 @@
 package planted
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"net"
@@ -28,7 +29,11 @@ const (
 	ignoresShutdown
 	floods
 	expiresInPlace
-	keepsWriteDeadline // both forms have it
+
+	// Both forms behave in these ways, which get at most a warning.
+	endsCleanly
+	keepsWriteDeadline
+	forgetsOldSubscriber
 )
 
 const queueLength = 8
@@ -89,7 +94,14 @@ func (k *ticker) stream(w http.ResponseWriter, r *http.Request) {
 		gone = nil
 	case k.has(expiresInPlace):
 		defer time.AfterFunc(time.Hour, func() { k.locked(func() { k.queue = make(chan int) }) }).Stop()
+	case k.flaw == endsCleanly:
+		lifetime, cancel := context.WithTimeout(r.Context(), time.Hour)
+		defer cancel()
+		gone = lifetime.Done()
+	case k.flaw == forgetsOldSubscriber:
+		defer time.AfterFunc(time.Hour, func() { k.unsubscribe(queue) }).Stop()
 	case k.flaw == keepsWriteDeadline:
+		heartbeats = time.Tick(3 * time.Minute)
 		must(http.NewResponseController(w).SetWriteDeadline(time.Now().Add(10 * time.Minute)))
 	}
 	for {
@@ -133,12 +145,23 @@ func tickerWith(f flaw, bug string, faults ...fault.Kind) service {
 // All flaws have this fixed form.
 func TestCorrectStream(t *testing.T) {
 	s := tickerWith(noFlaw, "", fault.Terminate, fault.Kill, fault.HangUp, fault.LoseAnswer)
+	s.fixed = `count as heartbeats of GET /events: {"ping"`
+	expectNoRemarkOnSubscriber(t, s)
+}
+
+func TestStreamMayEndCleanly(t *testing.T) {
+	s := tickerWith(endsCleanly, "")
+	s.fixed = `1 idle subscriber`
+	expectNoRemarkOnSubscriber(t, s)
+}
+
+func expectNoRemarkOnSubscriber(t *testing.T, s service) {
+	t.Helper()
 	if s.searchesHere(t) {
 		return
 	}
-	output := expect(t, "fixed", `1 idle subscriber(?s:.*)count as heartbeats of GET /events: {"ping"`)
-	if strings.Contains(output, "misses the event") || strings.Contains(output, "no idle subscriber") {
-		t.Errorf("the idle subscriber must get its event:\n%s", output)
+	if output := expect(t, "fixed", s.fixed); strings.Contains(output, "subscriber of GET /events") {
+		t.Errorf("a correct stream has a note or a warning about its subscriber:\n%s", output)
 	}
 }
 
@@ -179,7 +202,13 @@ func TestStalledSubscriberBlocksAHub(t *testing.T) {
 // The deadline works like http.Server.WriteTimeout. It may be intended, so the search passes with a warning.
 func TestStreamOutlivesItsWriteDeadline(t *testing.T) {
 	s := tickerWith(keepsWriteDeadline, "")
-	s.fixed = `WARNING: a subscriber of GET /events misses the event of POST / after waiting for 1h6m`
+	s.fixed = `WARNING: the connection of an idle subscriber of GET /events breaks within 1\dm.*unexpected EOF`
+	s.check(t)
+}
+
+func TestIdleSubscriberMissesAnEvent(t *testing.T) {
+	s := tickerWith(forgetsOldSubscriber, "")
+	s.fixed = `WARNING: a subscriber of GET /events that has been idle for 1h6m0s gets no event for POST /`
 	s.check(t)
 }
 
