@@ -6,7 +6,8 @@ import "github.com/hmdsefi/faultline/scenario/internal/engine"
 // connection ends. While it stays connected, it must get the events of some serial run.
 //
 // The search lets the subscriber come, leave and reconnect during the steps. It also lets the
-// subscriber stop reading. Heartbeats are recognized, and do not count as events.
+// subscriber stop reading, or stay idle for a long time. Heartbeats are recognized, and do not
+// count as events.
 type Stream engine.Stream
 
 // Stream adds a subscriber to server-sent events or to lines of text, such as JSON. With the header

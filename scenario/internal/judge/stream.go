@@ -52,12 +52,18 @@ type Idle struct {
 	End *Answer
 	// MissedStep names the step if its event has not arrived on the open connection. It is empty otherwise.
 	MissedStep string
+	// FailedStep says how the step has ended if the service has not served it. It is nil otherwise.
+	FailedStep *Answer
 }
 
 // remarkOnIdleSubscribers names the tolerances for subscriptions that have not lasted.
 func (j *judge) remarkOnIdleSubscribers() {
 	for _, op := range opsOf(j.history.Groups).with(RoleIdle) {
-		switch idle, stream := op.Idle, j.Steps[op.Index].Name; {
+		idle, stream := op.Idle, j.Steps[op.Index].Name
+		if got := idle.FailedStep; got != nil {
+			j.tolerate(lateStepFails, got.Request, stream, idle.Age, got)
+		}
+		switch {
 		case idle.MissedStep != "":
 			j.tolerate(subscriptionExpires, stream, idle.Age, idle.MissedStep)
 		case idle.End == nil:

@@ -49,6 +49,7 @@ const (
 	waitsForSubscriber
 	subscriptionExpires
 	streamBreaks
+	lateStepFails
 	exitsDuringUpgrade
 	migratesInBackground
 	releaseFailsAlone
@@ -319,6 +320,12 @@ var tolerances = [...]struct {
 		reason:   "A service may limit the age of its connections.",
 		severity: Warning,
 		format:   "the connection of an idle subscriber of %s breaks within %v, with %v; " + adviceOnDeadlines,
+	},
+	lateStepFails: {
+		what:     "After a subscriber has been idle, a step gets a server error, or gets a response only when it is repeated.",
+		reason:   "The step's item or a pooled connection may have expired.",
+		severity: Warning,
+		format:   "%s fails after a subscriber of %s has been idle for %v, with %v; look for something that expires in that time",
 	},
 
 	// Upgrades

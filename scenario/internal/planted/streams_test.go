@@ -212,6 +212,27 @@ func TestIdleSubscriberMissesAnEvent(t *testing.T) {
 	s.check(t)
 }
 
+// The first step after an hour hangs, and its repeat succeeds.
+func TestLateStepHangsOnce(t *testing.T) {
+	s := tickerWith(noFlaw, "")
+	s.fixed = `WARNING: POST / fails after a subscriber of GET /events has been idle`
+	s.routes = func(a *app) {
+		k, lastPost := &ticker{app: a}, time.Now()
+		a.HandleFunc("POST /", func(_ http.ResponseWriter, r *http.Request) {
+			var pause time.Duration
+			a.locked(func() { pause, lastPost = time.Since(lastPost), time.Now() })
+			if pause > time.Hour {
+				<-r.Context().Done()
+				return
+			}
+			a.locked(k.post)
+		})
+		a.show("GET /", func() any { return object{"count": load[int]()} })
+		a.HandleFunc("GET /events", k.stream)
+	}
+	s.check(t)
+}
+
 // An old subscription leaves a queue behind that nobody reads.
 func TestExpiredSubscriberBlocksAStep(t *testing.T) {
 	tickerWith(expiresInPlace, `GET /events stops the service when its subscriber has been idle`).expectBug(t)
