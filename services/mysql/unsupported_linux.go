@@ -28,7 +28,7 @@ var globalSetting = regexp.MustCompile("(?:GLOBAL|PERSIST|PERSIST_ONLY)[ .]`?(\\
 
 // notSimulated returns the error for the use of a feature.
 func notSimulated(feature, use string) error {
-	return fmt.Errorf("not simulated: %s, in %s; leave that out in the test", feature, use)
+	return explainRefusal(&server.UnsupportedError{Feature: feature, Fix: server.LeaveOut}, use)
 }
 
 // refuseUnsupported returns an error if SQL has a statement that is not simulated.
@@ -69,7 +69,7 @@ func changeOfSetting(statement string) string {
 // explainRefusal says which use has made the gate refuse a feature. Other errors stay as they are.
 func explainRefusal(err error, use string) error {
 	if refusal, ok := errors.AsType[*server.UnsupportedError](err); ok {
-		return notSimulated(refusal.Feature, use)
+		return fmt.Errorf("not simulated: %s, in %s; %s", refusal.Feature, use, refusal.Fix)
 	}
 	return err
 }

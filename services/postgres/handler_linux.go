@@ -136,6 +136,15 @@ func (h *handler) refuseBackgroundWork(s *session) {
 		"as pg_reload_conf does; leave the statement out in the test", s.statement))
 }
 
+// refuseOutsideWork fails the run because the gate has refused the statement of a session.
+func (h *handler) refuseOutsideWork(s *session, refusal *wire.Error) {
+	err := fmt.Errorf("%q: %s", s.statement, refusal.Message)
+	if h.local != nil {
+		h.local.Lacks = "it runs " + err.Error()
+	}
+	h.fail(err)
+}
+
 // keepAlive returns how the server probes a silent client: as Linux does, unless a setting says otherwise.
 func keepAlive(tcp server.TCPSettings) stream.KeepAlive {
 	return stream.KeepAlive{

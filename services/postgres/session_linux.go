@@ -258,8 +258,11 @@ func (s *session) takeOutput() {
 			if text := s.statements.Preparing(); text != "" {
 				s.db.trace.WhilePreparing(s.conn.ID(), text)
 			}
-			if wire.DecodeError(m).Code == deadlockDetected {
+			switch err := wire.DecodeError(m); err.Code {
+			case deadlockDetected:
 				s.db.deadlocks++
+			case server.RefusedByGate:
+				s.db.refuseOutsideWork(s, err)
 			}
 			s.noteResult(wire.DecodeError(m))
 			s.noteRefusal(wire.DecodeError(m))

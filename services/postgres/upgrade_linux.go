@@ -7,6 +7,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/bridge"
 	"github.com/hmdsefi/faultline/internal/runner/sqlnode"
 	"github.com/hmdsefi/faultline/internal/runner/world/upgrade"
+	"github.com/hmdsefi/faultline/services/postgres/internal/server"
 	"github.com/hmdsefi/faultline/services/postgres/internal/wire"
 )
 
@@ -14,7 +15,10 @@ import (
 func (h *handler) migrate(scripts []sqlnode.Script) *upgrade.Problem {
 	for _, s := range scripts {
 		failed, err := h.apply(script(s))
-		if refusal, ok := errors.AsType[*wire.Error](err); ok {
+		if refusal, ok := errors.AsType[*wire.Error](err); ok && refusal.Code == server.RefusedByGate { // it is no bug of the release
+			h.fail(fmt.Errorf("%s: %s", script(s).place(failed, 0), refusal.Message))
+			break
+		} else if ok {
 			return &upgrade.Problem{
 				Node:      h.node.Name(),
 				Error:     refusal.Message,

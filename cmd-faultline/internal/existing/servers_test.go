@@ -185,7 +185,7 @@ func TestDatabaseIsNeverReal(t *testing.T) {
 	}()
 	t.Setenv("FAULTLINE_CHECK_DETERMINISM", "1")
 	result, out := run(t, dir, "--with=postgres="+listener.Addr().String(), "--simulated-only=false", "--budget=1s", "--max-delay=0", "./servers")
-	if len(classes(result)) != 3 || dialed.Load() || len(result.Outcomes) != 10 {
+	if len(classes(result)) != 4 || dialed.Load() || len(result.Outcomes) != 11 {
 		t.Fatalf("the real server was dialed: %v\n%s", dialed.Load(), out)
 	}
 	for _, o := range result.Outcomes {

@@ -162,6 +162,21 @@ func TestNotSimulated(t *testing.T) {
 	}
 }
 
+func TestWriteOutsideIsNotSimulated(t *testing.T) {
+	outside, isMariaDB := t.TempDir(), false
+	out := once(t, time.Minute, 1, withClient(mysql.Options{}, func(*mysql.DB) {
+		a := connect()
+		isMariaDB = a.isMariaDB()
+		a.try("CREATE TABLE archive (n INT) DATA DIRECTORY = '" + outside + "'")
+	}))
+	if !isMariaDB {
+		t.Skip("MySQL refuses the directory itself")
+	}
+	if got := fmt.Sprint(out.Failure); !strings.Contains(got, "not simulated: a write to "+outside) {
+		t.Errorf("the run ends with %s", got)
+	}
+}
+
 // The request does not show what a procedure runs, and this procedure does not end within the run.
 func TestDynamicSQLIsNotSimulated(t *testing.T) {
 	const procedure = "CREATE PROCEDURE run() BEGIN PREPARE p FROM @text; EXECUTE p; DO SLEEP(1000); END"

@@ -42,15 +42,37 @@ type response struct {
 	Timeout      time.Duration
 	WokenCount   int64
 	OutputLength int64
-	IsRefusal    int64 // if it is not 0, the server has exited, and the output names a feature
+	Refusal      refusalKind // if it is not 0, the server has exited
 }
+
+// refusalKind says what the output of a refusal names.
+type refusalKind int64
+
+const (
+	refusedFeature refusalKind = iota + 1
+	refusedPath                // the server would have changed a path outside its directory
+)
 
 // UnsupportedError says that the gate has ended the server at a feature that is not simulated.
 type UnsupportedError struct {
 	Feature string // such as "replication"
+	Fix     string
 }
 
-func (e *UnsupportedError) Error() string { return "not simulated: " + e.Feature }
+// LeaveOut is the usual fix of an [UnsupportedError].
+const LeaveOut = "leave that out in the test"
+
+func newUnsupportedError(kind refusalKind, name string) *UnsupportedError {
+	if kind == refusedFeature {
+		return &UnsupportedError{Feature: name, Fix: LeaveOut}
+	}
+	return &UnsupportedError{
+		Feature: "a write to " + name + ", which is outside the private server's directory",
+		Fix:     "leave out the clause or the setting that names this path, such as DATA DIRECTORY",
+	}
+}
+
+func (e *UnsupportedError) Error() string { return "not simulated: " + e.Feature + "; " + e.Fix }
 
 // socketPair returns the ends of a control socket. They block the calling goroutine, so virtual time
 // stands still while the server runs.
@@ -77,8 +99,8 @@ func (p *Process) call(r request, input []byte) (_ response, output []byte) {
 	reply, woken, output, err := p.exchange(r, input)
 	if err != nil {
 		p.err = cmp.Or(p.err, fmt.Errorf("the server has exited: %s", cmp.Or(p.dir.log(), "it has logged no error")))
-	} else if reply.IsRefusal != 0 {
-		p.err = &UnsupportedError{Feature: string(output)}
+	} else if reply.Refusal != 0 {
+		p.err = newUnsupportedError(reply.Refusal, string(output))
 	}
 	if p.err != nil {
 		return response{State: Exited, Timeout: Never}, nil

@@ -1,7 +1,6 @@
 package server
 
 import (
-	"bytes"
 	"embed"
 	"fmt"
 	"io/fs"
@@ -20,10 +19,11 @@ var gateFiles embed.FS
 // gateSource returns the files of the gate as one translation unit.
 func gateSource() string {
 	names, _ := fs.Glob(gateFiles, "gate/*.c") // embedded files have no errors
+	includes := strings.NewReplacer(`#include "gate.h"`, "", `#include "confine.h"`, host.ConfineSource)
 	var source strings.Builder
 	for _, name := range append([]string{"gate/gate.h"}, names...) {
 		text, _ := gateFiles.ReadFile(name)
-		fmt.Fprintf(&source, "#line 1 %q\n%s", name, bytes.Replace(text, []byte(`#include "gate.h"`), nil, 1))
+		fmt.Fprintf(&source, "#line 1 %q\n%s", name, includes.Replace(string(text)))
 	}
 	return source.String()
 }

@@ -33,6 +33,10 @@ type Backend struct {
 // Never is the deadline of a backend that waits without a timeout.
 const Never = time.Duration(math.MaxInt64)
 
+// RefusedByGate is the SQLSTATE with which the gate ends a session that would write outside the server's
+// directory or start a program. The message has the cause and the fix.
+const RefusedByGate = "FL001"
+
 // State says why the turn of a backend ended.
 type State int
 

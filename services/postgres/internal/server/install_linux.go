@@ -21,6 +21,9 @@ var localInclude = regexp.MustCompile(`(?m)^#include "(.+)"$`)
 
 // gateSource returns a file of the gate, with the text of the files that it includes.
 func gateSource(name string) string {
+	if name == "confine.h" {
+		return host.ConfineSource
+	}
 	text, _ := gateFiles.ReadFile("gate/" + name) // The compiler reports what is missing.
 	return localInclude.ReplaceAllStringFunc(string(text), func(line string) string {
 		return gateSource(localInclude.FindStringSubmatch(line)[1])

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"syscall"
@@ -75,8 +76,14 @@ func (in *Installation) Prepare(database string, settings []string, now time.Tim
 	if err := apply(s.scratch.Dir); err != nil {
 		return nil, err
 	}
+	if refusal := loggedRefusal.FindStringSubmatch(s.Log()); refusal != nil { // the user's code has ignored the error
+		return nil, fmt.Errorf("a migration: %s", refusal[1])
+	}
 	return s.Save()
 }
+
+// loggedRefusal matches the message of gate/outside.h in the log.
+var loggedRefusal = regexp.MustCompile(`FATAL: +(not simulated: .*)`)
 
 // Save ends all sessions, stops the server cleanly and returns its files.
 func (s *Server) Save() (*Image, error) {

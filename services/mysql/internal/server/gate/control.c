@@ -13,7 +13,7 @@ struct request {
 	int64_t kind, session, wall_time, elapsed, value, input_length;
 };
 struct response {
-	int64_t state, timeout, woken_count, output_length, is_refusal;
+	int64_t state, timeout, woken_count, output_length, refusal;
 };
 enum { OPEN, TURN, SEED, FREEZE };
 enum { IS_INTERNAL = 1, IS_AT_END = 2, IS_ABORTED = 4 };
@@ -71,9 +71,9 @@ static void respond(struct response r, const char *output) {
 	}
 }
 
-// refuse ends the server, because a session has reached a feature that is not simulated.
-void refuse(const char *feature) {
-	respond((struct response){.is_refusal = true, .output_length = strlen(feature)}, feature);
+// refuse ends the server, because a session has reached a feature or a path that it must not use.
+void refuse(enum refusal_kind kind, const char *name) {
+	respond((struct response){.refusal = kind, .output_length = strlen(name)}, name);
 	_exit(0);
 }
 
@@ -223,7 +223,7 @@ static void serve(void) {
 }
 
 __attribute__((constructor)) static void load(void) {
-	unsetenv("LD_PRELOAD"); // A crashing server starts programs that print its stack.
+	confine_server();
 	close(LIBRARY);
 	prepare_server();
 	start_scheduler(serve);

@@ -39,7 +39,7 @@ void list_open_files(void) {
 void reopen_files(void) {
 	for (struct open_file *f = open_files; f; f = f->next) {
 		if (f->path[0]) {
-			int fd = open(f->path, f->flags);
+			int fd = REAL(open)(f->path, f->flags);
 			if (fd < 0 || dup2(fd, f->fd) < 0) die(f->path);
 			close(fd);
 		}

@@ -7,6 +7,7 @@
 //   sockets.c  replaces the sockets of sessions with buffers
 //   machine.c  replaces the clocks, the random bytes and the identity of the machine
 //   files.c    lets a forked server use a restored data directory
+//   outside.c  refuses writes outside the server's directory
 //   server.c   has all that the gate knows about the internals of the two servers
 #undef _FORTIFY_SOURCE // It would define some of the replaced functions.
 #define _GNU_SOURCE
@@ -34,6 +35,9 @@
 
 // A state says what a thread waits for. State in ../session_linux.go has the same values.
 enum state { STALLED, READING, ROW_LOCK, OTHER_LOCK, SLEEPING, COMMITTING, EXITED };
+
+// A refusal says why the gate has ended the server. ../control_linux.go has the same values.
+enum refusal_kind { FEATURE = 1, OUTSIDE_PATH };
 
 struct buffer {
 	char *bytes;
@@ -83,7 +87,7 @@ struct thread {
 
 // control.c
 _Noreturn void die(const char *what);
-_Noreturn void refuse(const char *feature);
+_Noreturn void refuse(enum refusal_kind kind, const char *name);
 void *allocate(size_t size);
 void append(struct buffer *b, const void *bytes, size_t length);
 
@@ -122,6 +126,9 @@ uint64_t draw(void);
 // files.c
 void list_open_files(void);
 void reopen_files(void);
+
+// outside.c
+void confine_server(void);
 
 // server.c
 void prepare_server(void);

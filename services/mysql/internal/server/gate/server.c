@@ -135,7 +135,7 @@ static void trap_refusals(void) {
 
 static void handle_trap(int signal, siginfo_t *info, void *context) {
 	for (struct refusal *r = refusals; r->feature; r++) {
-		if (r->entry == trap_address(context)) refuse(r->feature);
+		if (r->entry == trap_address(context)) refuse(FEATURE, r->feature);
 	}
 	skip_trap(context); // Every other trap is in a spin loop.
 	sched_yield();

@@ -8,6 +8,7 @@
 //
 // The gate needs no PostgreSQL headers. It interposes functions of libc and looks up a few symbols
 // of the server by name. backend_linux.go has the other end of the protocol.
+#undef _FORTIFY_SOURCE // It would define some of the replaced functions.
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <errno.h>
@@ -85,6 +86,7 @@ static _Atomic int living; // how many of them it has not yet waited for
 
 #define LAUNCHER 4 // the descriptor of a socket; launcher_linux.go has its other end
 
+#include "outside.h"
 #include "rewind.h"
 
 // use_huge_pages lets the heap of a new process grow into huge pages. That saves half of a backend's page faults.
@@ -102,7 +104,7 @@ static void use_huge_pages(void) {
 }
 
 pid_t fork(void) {
-	if (own_pid) return REAL(fork)();
+	if (own_pid) refuse_fork();
 	if (!real_pids) real_pids = map(NULL, MAX_PIDS * sizeof(pid_t), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 	if (real_pids == MAP_FAILED) return -1;
 	int number = children++ % MAX_PIDS;
@@ -124,6 +126,7 @@ pid_t getpid(void) { return own_pid ? own_pid : syscall(SYS_getpid); }
 // Loading the server's libraries is a third of its start. So the process that the test starts never gets to main. It
 // forks a server for each zero byte that it reads, and sends the server's process ID, first at its start and then at its end.
 __attribute__((constructor)) static void launch(void) {
+	confine();
 	if (!getenv("GATE_LAUNCHER")) return;
 	unsetenv("GATE_LAUNCHER");
 	look_up_all();

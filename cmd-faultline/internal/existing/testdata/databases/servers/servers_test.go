@@ -84,6 +84,8 @@ func TestFailsForTLS(t *testing.T) {
 
 func TestFailsForBackground(t *testing.T) { connect(t, "shop", "SELECT pg_reload_conf()") }
 
+func TestFailsForProgram(t *testing.T) { connect(t, "shop", "COPY (SELECT 1) TO PROGRAM 'true'") }
+
 // Nobody listens at this socket of a container engine.
 func TestFailsForContainers(t *testing.T) {
 	connect(t, "shop")

@@ -1,0 +1,9 @@
+package host
+
+import _ "embed" // for the source
+
+// ConfineSource is the C source of confine.h, which both gates include. It keeps a server from
+// writing outside its directory and from starting programs.
+//
+//go:embed gate/confine.h
+var ConfineSource string
