@@ -12,6 +12,8 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+
+	"github.com/hmdsefi/faultline/faultline"
 )
 
 var released = flag.Bool("released", false, "tutorials: get the released modules, from the proxy of the environment, in place of this checkout")
@@ -62,10 +64,15 @@ func TestTutorials(t *testing.T) {
 		t.Skip("ordinary programs are simulated on Linux only")
 	}
 	f := newFollower(t)
+	if err := os.Symlink(checkoutDir(t), filepath.Join(f.dir, "faultline")); err != nil { // the reader's clone
+		t.Fatal(err)
+	}
 	for _, tutorial := range []struct{ page, module string }{
+		{"get-started.md", "kv"},
+		{"agents.md", "kv"}, // continues get-started.md
 		{"find-a-race.md", "stock"},
-		{"get-started.md", "cards"},
-		{"ci.md", "cards"}, // builds on the other two
+		{"test-a-service.md", "cards"},
+		{"ci.md", "cards"}, // builds on the two before it
 	} {
 		t.Run(tutorial.page, func(t *testing.T) {
 			f.t, f.module = t, tutorial.module
@@ -74,8 +81,14 @@ func TestTutorials(t *testing.T) {
 	}
 }
 
+// getFromClone matches a passage that adds a module from a clone. scripts/release replaces it with go get.
+var getFromClone = regexp.MustCompile(`(?s)<!-- unreleased: get (\S+) -->.*?<!-- end -->`)
+
 // follow does what a page says, in a new shell.
 func (f *follower) follow(page string) {
+	if *released {
+		page = getFromClone.ReplaceAllString(page, "```sh\ngo get github.com/hmdsefi/faultline/${1}@"+faultline.Version+"\n```")
+	}
 	f.write(filepath.Base(f.state), "")
 	list := steps(page)
 	ran := 0
@@ -99,7 +112,7 @@ func (f *follower) follow(page string) {
 					f.t.Errorf("line %d: the page never runs the job's command %s", s.line, m[1])
 				}
 			}
-		case s.lang != "text":
+		case s.lang != "text" && s.lang != "markdown":
 			f.t.Errorf("line %d: what is a block of %s %s?", s.line, s.lang, s.key)
 		}
 	}

@@ -14,35 +14,7 @@ import (
 	"github.com/hmdsefi/faultline/faultline"
 )
 
-// TestFindsPlantedBug is a demonstration: it runs the store with a planted bug
-// and shows what faultline prints when it finds it. Finding it is a success.
-func TestFindsPlantedBug(t *testing.T) {
-	unsetFaultline(t) // it shows the same, whatever other tests are run with
-	fmt.Println("The store is run with a bug: it acknowledges a write before it is synced.")
-	fmt.Println()
-	out := runPlanted(t, "AckBeforeSync")
-	fmt.Println(out)
-	fmt.Println("The planted bug was found. The replay command above makes it happen again, every time.")
-	checkOutput(t, out, survive)
-}
-
-// The demonstration is the first thing that people run, whatever their environment says.
-func TestFindsPlantedBugWithSettings(t *testing.T) {
-	if os.Getenv("THOROUGH") == "" {
-		t.Skip("repeats the demonstration; set THOROUGH=1")
-	}
-	self, err := os.Executable()
-	if err != nil {
-		t.Fatal(err)
-	}
-	cmd := exec.Command(self, "-test.run=^TestFindsPlantedBug$", "-test.v")
-	cmd.Env = append(os.Environ(), "FAULTLINE_ARTIFACTS=off", "FAULTLINE_SHRINK=off", "FAULTLINE_SEED=3", "FAULTLINE_SEEDS=1", "FAULTLINE_FROM=100", "TMPDIR="+t.TempDir())
-	if out, err := cmd.CombinedOutput(); err != nil || !strings.Contains(string(out), "The planted bug was found.") {
-		t.Errorf("%v\n%s", err, out)
-	}
-}
-
-// The other planted bugs are found too, each by the check that it breaks.
+// The planted bugs are found, each by the check that it breaks.
 func TestFindsAckBeforeSync(t *testing.T)   { finds(t, "AckBeforeSync") }
 func TestFindsNoDirSync(t *testing.T)       { finds(t, "NoDirSync") }
 func TestFindsRetryFailedSync(t *testing.T) { finds(t, "RetryFailedSync") }
@@ -111,7 +83,7 @@ func finds(t *testing.T, name string) {
 			continue
 		}
 		t.Setenv("FAULTLINE_ARTIFACTS", t.TempDir())
-		t.Setenv("FAULTLINE_SHRINK", "off")                    // TestFindsPlantedBug shows it
+		t.Setenv("FAULTLINE_SHRINK", "off")                    // TestQuotedOutput shrinks
 		results := filepath.Join(t.TempDir(), "results.jsonl") // has a line for each seed
 		t.Setenv("FAULTLINE_RESULTS", results)
 		out := runPlanted(t, name)

@@ -41,12 +41,26 @@ type request struct {
 	Op  Op
 }
 
+func (r request) String() string { return r.Op.Kind + " " + r.Op.String() }
+
 // reply answers a request.
 type reply struct {
 	Seq       int
 	Value     string // of a get
 	NotLeader bool   // nothing was done; ask Leader, if it is known
 	Leader    string
+}
+
+func (r reply) String() string {
+	switch {
+	case r.NotLeader && r.Leader == "":
+		return "no leader"
+	case r.NotLeader:
+		return "ask " + r.Leader
+	case r.Value == "":
+		return "ok"
+	}
+	return fmt.Sprintf("ok %q", r.Value)
 }
 
 // voteRequest asks for a vote in a term.

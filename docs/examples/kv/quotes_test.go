@@ -9,8 +9,8 @@ import (
 	"testing"
 )
 
-// TestQuotedOutput compares the output that the manual quotes with what the
-// README's first command prints. The docs lane of .ci/run asks for it; elsewhere
+// TestQuotedOutput compares the output that the manual quotes with what a
+// planted bug prints. The docs lane of .ci/run asks for it; elsewhere
 // it is skipped, because shrinking gets less far on a busy machine.
 func TestQuotedOutput(t *testing.T) {
 	if os.Getenv("END_TO_END") == "" {

@@ -1,4 +1,4 @@
-// Package tickets has the racy test of the README. It is in testdata because go test can fail it too.
+// Package tickets has a racy test. It is in testdata because go test can fail it too.
 package tickets
 
 import (

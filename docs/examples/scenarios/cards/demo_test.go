@@ -7,7 +7,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -24,8 +23,7 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-// TestFindsBug is the demo of the README. It runs TestCards and shows the failure. It passes
-// if the failure is the one that the README quotes.
+// TestFindsBug is a demo. It runs TestCards and shows the failure. It passes if both bugs are found.
 func TestFindsBug(t *testing.T) {
 	if flag.Lookup("test.run").Value.String() == "" {
 		t.Skip("go test -v -run TestFindsBug shows this demo, and the lane docs checks it")
@@ -48,9 +46,9 @@ func TestFindsBug(t *testing.T) {
 	if bytes.Contains(out, []byte("WARNING")) {
 		t.Error("the demo warns")
 	}
-	for _, line := range quotedOutput(t) {
-		if !regexp.MustCompile(strings.ReplaceAll(regexp.QuoteMeta(line), "…", ".*")).Match(out) {
-			t.Errorf("the README quotes a line that the output lacks: %s", line)
+	for _, want := range []string{"race: ", "power loss: ", "balance in GET /cards/ann is", "replay:"} {
+		if !bytes.Contains(out, []byte(want)) {
+			t.Errorf("the output lacks %q", want)
 		}
 	}
 	if os.Getenv("END_TO_END") != "" {
@@ -93,25 +91,4 @@ func comparePicture(t *testing.T, output []byte) {
 	if shown, err := os.ReadFile(picture); err != nil || !bytes.Equal(shown, drawn) {
 		t.Errorf("docs/failure.svg is not the diagram of this failure (%v); UPDATE_GOLDEN=1 replaces it", err)
 	}
-}
-
-// quotedOutput returns the lines of the failure in the README, in which … stands for any text.
-func quotedOutput(t *testing.T) (lines []string) {
-	t.Helper()
-	page, err := os.ReadFile("../../../../README.md")
-	if err != nil || os.Getenv("END_TO_END") == "" { // a busy machine shrinks less
-		return []string{"race: ", "power loss: ", "balance in GET /cards/ann is", "replay:"}
-	}
-	_, section, _ := strings.Cut(string(page), "### Its failure\n")
-	section, _, _ = strings.Cut(section, "\n## ")
-	for _, block := range strings.Split(section, "```text\n")[1:] {
-		quote, _, _ := strings.Cut(block, "```")
-		for line := range strings.Lines(quote) {
-			lines = append(lines, strings.TrimSpace(line))
-		}
-	}
-	if len(lines) < 5 {
-		t.Fatalf("the README quotes only %q", lines)
-	}
-	return lines
 }
