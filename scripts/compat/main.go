@@ -41,6 +41,7 @@ var baselines = []baseline{
 	{commit: "68c72da2", files: openOldSiteFiles, upgrades: true},
 	{commit: "88877d40", files: openOldScenarioFiles, upgrades: true},
 	{commit: "897134ff", files: openOldUpgradeFiles, upgrades: true},
+	{commit: "5323bf16", files: openOldShutdownFiles, upgrades: true},
 }
 
 func main() {
