@@ -1,14 +1,10 @@
 package sqltext
 
 import (
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 )
-
-// quotedOrParameter matches what is in quotes too, because a question mark there is no parameter.
-var quotedOrParameter = regexp.MustCompile(`'[^']*'|"[^"]*"|\x60\w+\x60|\?\d*|[:@$]\w+`)
 
 // OfSQLite is [New] for the parameters of SQLite, such as ?, ?2 and :id. names has the name of each value, or "".
 func OfSQLite(sql string, names, values []string) Statement {
@@ -18,9 +14,13 @@ func OfSQLite(sql string, names, values []string) Statement {
 	var seen []string
 	var numbers []int
 	highest := 0
-	s.sql = quotedOrParameter.ReplaceAllStringFunc(s.sql, func(text string) string {
-		if strings.ContainsAny(text[:1], "'\"`") {
+	s.sql = Rewrite(SQLite, s.sql, func(t Token) string {
+		text := t.Text
+		if t.Kind == Name {
 			return strings.Trim(text, "`")
+		}
+		if t.Kind != Parameter {
+			return text
 		}
 		n, err := strconv.Atoi(text[1:])
 		switch {

@@ -1,4 +1,4 @@
-// Package sqltext describes SQL statements for reports. It knows only their common forms.
+// Package sqltext divides SQL into tokens, and describes statements for reports. It knows only their common forms.
 package sqltext
 
 import (
@@ -19,8 +19,6 @@ type Statement struct {
 const maxBrief, maxColumns = 170, 40
 
 var (
-	// commentOrString matches strings too, because what looks like a comment in a string is none.
-	commentOrString = regexp.MustCompile(`(?s)'(?:[^']|'')*'|--[^\n]*|/\*.*?\*/`)
 	selectedColumns = regexp.MustCompile(`(?i)\b(SELECT )([^()]+?)( FROM )`)
 	returnedColumns = regexp.MustCompile(`(?i)\b(RETURNING )([^()]+)()$`)
 	change          = regexp.MustCompile(`(?i)\b(?:INSERT INTO|DELETE FROM|UPDATE \S+(?: AS)?(?: \w+)? SET) `)
@@ -29,11 +27,11 @@ var (
 
 // New returns a statement whose parameters are $1, $2 and so on. The values are literals.
 func New(sql string, values []string) Statement {
-	sql = commentOrString.ReplaceAllStringFunc(sql, func(text string) string {
-		if strings.HasPrefix(text, "'") {
-			return text
+	sql = Rewrite(Basic, sql, func(t Token) string {
+		if t.Kind == Comment {
+			return " "
 		}
-		return " "
+		return t.Text
 	})
 	return Statement{singleLine(sql), values}
 }
@@ -43,7 +41,14 @@ func singleLine(sql string) string {
 }
 
 // Bare returns SQL without its comments and strings.
-func Bare(sql string) string { return commentOrString.ReplaceAllString(sql, " ") }
+func Bare(sql string) string {
+	return Rewrite(Basic, sql, func(t Token) string {
+		if t.Kind == Code {
+			return t.Text
+		}
+		return " "
+	})
+}
 
 // Brief returns the statement in few words, with its parameters in place. It leaves out comments and long lists of
 // columns. Of a long statement with WITH it keeps the part that changes data.

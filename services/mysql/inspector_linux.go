@@ -51,7 +51,7 @@ func (i *inspector) query(sql string, args []string) (sqlnode.Table, error) {
 // interpolate replaces the placeholders of a statement with literals.
 func interpolate(sql string, literals []string) (string, error) {
 	count := 0
-	filled := sqltext.RewriteMySQL(sql, func(t sqltext.Token) string {
+	filled := sqltext.Rewrite(sqltext.MySQL, sql, func(t sqltext.Token) string {
 		if t.Text != "?" {
 			return t.Text
 		}

@@ -9,14 +9,14 @@ import (
 
 // splitter divides a script into statements, as the mysql client does.
 type splitter struct {
-	sqltext.MySQLScanner
+	sqltext.Scanner
 	script    string
 	delimiter string
 }
 
 func newSplitter(script string) *splitter {
 	rest := strings.TrimPrefix(script, "\ufeff")
-	return &splitter{MySQLScanner: sqltext.MySQLScanner{Rest: rest}, script: script, delimiter: ";"}
+	return &splitter{Scanner: sqltext.Scanner{Dialect: sqltext.MySQL, Rest: rest}, script: script, delimiter: ";"}
 }
 
 var delimiterCommand = regexp.MustCompile(`^(?i:DELIMITER)[ \t]+['"]?([^\s'"]+).*`)

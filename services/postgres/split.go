@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/hmdsefi/faultline/internal/sqltext"
 )
 
 // query is a part of a script that the server gets at once.
@@ -23,11 +25,7 @@ var (
 	// harmlessCommand matches the commands of psql that change no data.
 	harmlessCommand = regexp.MustCompile(`^\\((un)?restrict|(un)?set|q?echo|warn|timing|pset|encoding|x)\b`)
 
-	// token matches what can hide or end a statement: comments, strings, quoted names, words and punctuation.
-	token = regexp.MustCompile(`(?s)--[^\n]*|/\*|[eE]'(?:[^'\\]|\\.|'')*'|'[^']*'|"[^"]*"|\$(?:[\pL_][\pL\d_]*)?\$|[\pL_][\pL\d_$]*|\\[a-z!][^\n]*|[();]`)
-
-	commentEdge = regexp.MustCompile(`/\*|\*/`)
-	copyEnd     = regexp.MustCompile(`(?m)^\\\.\r?$`)
+	copyEnd = regexp.MustCompile(`(?m)^\\\.\r?$`)
 )
 
 // queries returns the whole script, or its statements if it must run outside a transaction.
@@ -66,50 +64,30 @@ func (s script) statements() (list []query) {
 // A command of psql counts as a statement.
 func nextStatement(text string) (begin, end int, copies bool) {
 	depth, previous := 0, "" // depth counts parentheses, BEGIN ATOMIC and CASE
-	for isEmpty := true; ; {
-		at := token.FindStringIndex(text[end:])
-		if at == nil {
-			return begin, len(text), false
+	isEmpty := true
+	for s := (sqltext.Scanner{Dialect: sqltext.PostgreSQL, Rest: text}); s.Rest != ""; {
+		token := s.Next()
+		if token.Kind == sqltext.Code && !strings.Contains("();", token.Text) {
+			continue
 		}
-		word := text[end+at[0] : end+at[1]]
-		end += at[1]
-		switch upper := strings.ToUpper(word); {
+		end = len(text) - len(s.Rest)
+		word := strings.ToUpper(token.Text)
+		switch {
 		case word == ";" && depth == 0:
-			return begin, end, copies
-		case word == "/*":
-			end += commentLength(text[end:])
-		case word[0] == '$':
-			body, _, _ := strings.Cut(text[end:], word)
-			end = min(end+len(body)+len(word), len(text))
-		case word[0] == '\\':
-			if isEmpty || !harmlessCommand.MatchString(word) { // otherwise the server refuses the statement around it
-				return end - len(word), end, false
+			return 0, end, copies
+		case token.Kind == sqltext.Command:
+			if isEmpty || !harmlessCommand.MatchString(token.Text) { // otherwise the server refuses the statement around it
+				return end - len(token.Text), end, false
 			}
-		case word == "(", upper == "CASE" && depth > 0, upper == "ATOMIC" && previous == "BEGIN":
+		case word == "(", word == "CASE" && depth > 0, word == "ATOMIC" && previous == "BEGIN":
 			depth++
-		case word == ")", upper == "END":
+		case word == ")", word == "END":
 			depth = max(depth-1, 0)
-		case upper == "STDIN" && previous == "FROM":
+		case word == "STDIN" && previous == "FROM":
 			copies = true
 		}
-		isEmpty = isEmpty && (word == "/*" || strings.HasPrefix(word, "--"))
-		previous = strings.ToUpper(word)
+		isEmpty = isEmpty && token.Kind == sqltext.Comment
+		previous = word
 	}
-}
-
-// commentLength returns the length of the rest of a block comment. Such comments nest.
-func commentLength(text string) (length int) {
-	for depth := 1; depth > 0; {
-		at := commentEdge.FindStringIndex(text[length:])
-		if at == nil {
-			return len(text)
-		}
-		if text[length+at[0]] == '/' {
-			depth++
-		} else {
-			depth--
-		}
-		length += at[1]
-	}
-	return length
+	return 0, len(text), false
 }

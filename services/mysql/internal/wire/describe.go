@@ -39,7 +39,7 @@ func (c *Conversation) statement() sqltext.Statement {
 // verb returns the first word of the statement in upper case.
 func (c *Conversation) verb() string {
 	var word string
-	for s := (sqltext.MySQLScanner{Rest: c.sql}); s.Rest != ""; {
+	for s := (sqltext.Scanner{Dialect: sqltext.MySQL, Rest: c.sql}); s.Rest != ""; {
 		if token := s.Next(); unicode.IsLetter(rune(token.Text[0])) {
 			word += token.Text
 		} else if word != "" {
