@@ -64,7 +64,8 @@ var table = map[string]moduleRule{
 	},
 	"cmd-faultline": {
 		siblings: []string{"human", "internal", "artifact", "timeline", "fault", "kernel", "simgo", "detvet"},
-		external: []string{"github.com/BurntSushi/toml", "github.com/compose-spec/compose-go/v2", "github.com/google/pprof", "github.com/rogpeppe/go-internal", "github.com/moby/buildkit", "github.com/moby/patternmatcher", "github.com/sirupsen/logrus", "go.yaml.in/yaml/v4", "mvdan.cc/sh/v3", "github.com/modelcontextprotocol/go-sdk", "github.com/nats-io/nats-server/v2", "github.com/nats-io/nats.go", "github.com/spf13/cobra", "github.com/spf13/pflag", "golang.org/x/sys", "golang.org/x/tools", "modernc.org/sqlite"},
+		external: []string{"github.com/BurntSushi/toml", "github.com/compose-spec/compose-go/v2", "github.com/google/pprof", "github.com/moby/buildkit", "github.com/moby/patternmatcher", "github.com/sirupsen/logrus", "go.yaml.in/yaml/v4", "mvdan.cc/sh/v3", "github.com/modelcontextprotocol/go-sdk", "github.com/nats-io/nats-server/v2", "github.com/nats-io/nats.go", "github.com/spf13/cobra", "github.com/spf13/pflag", "golang.org/x/sys", "golang.org/x/tools", "modernc.org/sqlite"},
+		tests:    []string{"github.com/rogpeppe/go-internal"},
 	},
 	"detvet": {
 		external: []string{"golang.org/x/tools", "github.com/golangci/plugin-module-register"},

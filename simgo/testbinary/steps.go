@@ -11,6 +11,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/hmdsefi/faultline/internal/filelock"
 )
 
 const (
@@ -28,7 +30,7 @@ type steps struct {
 	b       *builder
 	file    string // one line for each package that was compiled
 	runtime string // exists once the standard library has been compiled with these flags
-	locked  *os.File
+	release func() // releases the lock of the runtime; nil unless this build holds it
 	stop    chan struct{}
 	stopped sync.WaitGroup
 
@@ -54,14 +56,11 @@ func (b *builder) startLog(flags []string) (*steps, error) {
 
 // lock waits until no other process compiles the same standard library.
 func (s *steps) lock() (err error) {
-	if s.locked, err = os.OpenFile(s.runtime+".lock", os.O_CREATE|os.O_RDWR, 0o644); err != nil {
-		return err
-	}
-	if !tryLock(s.locked) {
+	s.release, err = filelock.Lock(s.runtime+".lock", func() {
 		s.b.say("waiting for another process that builds the simulated runtime")
-		if err := lock(s.locked); err != nil {
-			return fmt.Errorf("cannot lock %s: %w", s.locked.Name(), err)
-		}
+	})
+	if err != nil {
+		return err
 	}
 	if touch(s.runtime) { // built meanwhile
 		s.unlock()
@@ -73,9 +72,9 @@ func (s *steps) lock() (err error) {
 }
 
 func (s *steps) unlock() {
-	if s.locked != nil {
-		_ = s.locked.Close()
-		s.locked = nil
+	if s.release != nil {
+		s.release()
+		s.release = nil
 	}
 }
 
@@ -130,7 +129,7 @@ func deadlineNote(after, limit time.Duration) string {
 
 // done notes that the build has succeeded.
 func (s *steps) done() error {
-	if s.locked != nil {
+	if s.release != nil {
 		return os.WriteFile(s.runtime, nil, 0o644)
 	}
 	return nil

@@ -10,10 +10,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/rogpeppe/go-internal/lockedfile"
-
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/internal/accepted"
+	"github.com/hmdsefi/faultline/internal/filelock"
 	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/testpattern"
@@ -91,7 +90,7 @@ func lockAccepted(dir string) (unlock func(), err error) {
 	if err != nil {
 		return nil, err
 	}
-	return lockedfile.MutexAt(path).Lock()
+	return filelock.Lock(path, nil)
 }
 
 // newEntries returns the entries for the new failures of a package.

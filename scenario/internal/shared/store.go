@@ -12,6 +12,8 @@ import (
 	"path/filepath"
 	"reflect"
 	"slices"
+
+	"github.com/hmdsefi/faultline/internal/filelock"
 )
 
 // Store keeps values by their keys. A value must depend only on its key, and must not change.
@@ -50,7 +52,9 @@ func Once[T any](s *Store, key string, compute func() (_ *T, isValid bool)) *T {
 		return value
 	}
 	if s.dir != "" {
-		defer lock(s.path(key) + ".lock")()
+		if unlock, err := filelock.Lock(s.path(key)+".lock", nil); err == nil {
+			defer unlock()
+		}
 		if data, err := os.ReadFile(s.path(key)); err == nil {
 			var value *T
 			(&decoder{types: s.types, data: data}).decode(reflect.ValueOf(&value).Elem())

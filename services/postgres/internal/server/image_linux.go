@@ -5,7 +5,8 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"syscall"
+
+	"github.com/hmdsefi/faultline/internal/filelock"
 )
 
 // Image holds the files of a cluster that was shut down cleanly, or those of a server that can be rewound.
@@ -37,14 +38,11 @@ func (in *Installation) readImage(dir string) (*Image, error) {
 // Shared returns the image in a directory that several processes share. The first of them calls prepare, and stores
 // the result there. settings are as for [Installation.Prepare].
 func (in *Installation) Shared(dir string, settings []string, prepare func() (*Image, error)) (*Image, error) {
-	lock, err := os.Create(dir + ".lock")
+	unlock, err := filelock.Lock(dir+".lock", nil)
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = lock.Close() }()
-	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX); err != nil {
-		return nil, err
-	}
+	defer unlock()
 	if _, err := os.Stat(dir); err == nil {
 		image, err := in.readImage(dir)
 		image.settings = settings
