@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 )
@@ -194,6 +195,33 @@ func (k Kind) Text() string {
 		return info.text
 	}
 	return string(k)
+}
+
+// Text says what a fault has done and to whom, such as "power loss on n1, n2 for 1ms". It leaves out when.
+func (f *Fault) Text() string {
+	nodes, peers := strings.Join(f.Nodes, ", "), strings.Join(f.Peers, ", ")
+	text, strength := f.Kind.Text(), f.Strength()
+	add := func(before, value string) {
+		if value != "" {
+			text += before + value
+		}
+	}
+	if f.Kind == OneWay && nodes != "" {
+		text, strength = "one-way cut "+nodes+"→"+cmp.Or(peers, "all"), "" // its strength is the number of its peers
+	} else {
+		add(" on ", nodes)
+		add(" from ", peers)
+	}
+	if f.For > 0 {
+		text += " for " + f.For.String()
+	}
+	// A disk can overrule a crash profile, so reports tell what was lost in its place.
+	if info, _ := f.Kind.Info(); f.Profile != "" && info.Effects&(CutsPower|CutsPowerAgain) == 0 {
+		text += " (" + f.Kind.ProfileText(f.Profile) + ")"
+	}
+	add(", ", strength)
+	add(" in ", f.File)
+	return text
 }
 
 // Strength says how strong a fault is, such as "by -3s" or "12.5% of the messages". It

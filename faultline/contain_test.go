@@ -9,10 +9,12 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/runner/driver"
 	"github.com/hmdsefi/faultline/internal/runner/env"
+	"github.com/hmdsefi/faultline/internal/runner/ordinary"
+	"github.com/hmdsefi/faultline/internal/runner/ordinary/classify"
 	"github.com/hmdsefi/faultline/internal/runner/run"
-	"github.com/hmdsefi/faultline/internal/runner/sweep"
-	"github.com/hmdsefi/faultline/internal/runner/triage"
+	"github.com/hmdsefi/faultline/internal/runner/system"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -83,7 +85,7 @@ func sweepWithBug(t *testing.T, n int, isOrdinary bool, bug func()) {
 			bug()
 		}
 	}
-	plan := sweep.Options{InProcessSeeds: 1, ShrinkBudget: 100 * time.Millisecond, Artifacts: "off"}
+	plan := driver.Options{InProcessSeeds: 1, ShrinkBudget: 100 * time.Millisecond, Artifacts: "off"}
 	if n < 4 { // writing an artifact at every point would take long
 		plan.Artifacts = t.TempDir()
 	}
@@ -97,20 +99,18 @@ func sweepWithBug(t *testing.T, n int, isOrdinary bool, bug func()) {
 		}
 		return x
 	}
+	var kind driver.Kind = new(system.Kind)
 	if isOrdinary {
-		plan.Ordinary = &sweep.Ordinary{Known: new(triage.Known)}
+		kind = &ordinary.Kind{Known: new(classify.Known), Default: new(run.Result)}
 	}
 	set, err := env.Read(env.Environ())
 	if err != nil {
 		t.Fatal(err)
 	}
 	plan.ShrinkBudget = cmp.Or(set.Shrink, plan.ShrinkBudget)
-	s, err := sweep.New(t, plan, set)
+	s, err := driver.New(t, kind, plan, set)
 	if err != nil {
 		t.Fatal(err)
-	}
-	if isOrdinary {
-		s.Charge(new(run.Result))
 	}
 	skipIfUnavailable(t, s.Run())
 }

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
-	"github.com/hmdsefi/faultline/internal/runner/describe"
+	"github.com/hmdsefi/faultline/internal/runner/wording"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simnet/stream"
 )
@@ -141,7 +141,7 @@ func TestBuggifyIsReplayed(t *testing.T) {
 		if len(s.Choices) != len(times) {
 			t.Fatalf("%d choices, want %d", len(s.Choices), len(times))
 		}
-		if got := describe.Choice(s.Choices[0], ""); got != fmt.Sprintf(`s takes "forget to answer" at call %d`, s.Choices[0].N) {
+		if got := wording.Choice(s.Choices[0], ""); got != fmt.Sprintf(`s takes "forget to answer" at call %d`, s.Choices[0].N) {
 			t.Errorf("in words it is %q", got)
 		}
 		if _, err := Replay(opt, &s, lazySetup(&again)); err != nil || len(again) != len(times) {

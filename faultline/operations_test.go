@@ -9,10 +9,10 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/runner/choice"
-	"github.com/hmdsefi/faultline/internal/runner/describe"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/shrinker"
+	"github.com/hmdsefi/faultline/internal/runner/wording"
 	"github.com/hmdsefi/faultline/internal/tracediff"
 	"github.com/hmdsefi/faultline/kernel"
 )
@@ -91,7 +91,7 @@ func TestOperationsReplay(t *testing.T) {
 		r := shopRecipe(t, shop(sevens), seed)
 		x := r.execute(time.Time{})
 		r.Replay = x.System.Schedule()
-		if n := describe.Count(r.Replay).Operations; n < 3 {
+		if n := wording.Count(r.Replay).Operations; n < 3 {
 			t.Fatalf("%d operations are listed", n)
 		}
 		again := r.execute(time.Time{})
@@ -156,7 +156,7 @@ func TestShrinksOperationsAndDraws(t *testing.T) {
 	if small == nil {
 		t.Fatal(note)
 	}
-	n := describe.Count(small.After)
+	n := wording.Count(small.After)
 	if n.Faults != 1 || n.Operations != 1 || n.Choices > 1 || !small.Complete {
 		t.Errorf("left are %v:\n%s", n, small.Text())
 	}
@@ -230,7 +230,7 @@ func TestLivenessKeepsItsLoad(t *testing.T) {
 		t.Fatal(x.Failure)
 	}
 	small, note := shrinkOf(r, x)
-	if small == nil || choice.LoadModeOf(small.After) != choice.LoadListedThenQuiet || describe.Count(small.After).Operations != 0 {
+	if small == nil || choice.LoadModeOf(small.After) != choice.LoadListedThenQuiet || wording.Count(small.After).Operations != 0 {
 		t.Fatalf("%v: %s", small, note)
 	}
 	if text := small.Text(); !strings.Contains(text, " from here on, in the quiet phase, clients run operations that are not listed\n") {
@@ -257,7 +257,7 @@ func TestUnlistedClientsGoOn(t *testing.T) {
 	if n := len(x.world.History().Operations()); n < 20 {
 		t.Errorf("%d operations", n)
 	}
-	if n := describe.Count(x.System.Schedule()).Operations; n < 20 {
+	if n := wording.Count(x.System.Schedule()).Operations; n < 20 {
 		t.Errorf("%d operations are recorded", n)
 	}
 }

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/runner/driver"
 	"github.com/hmdsefi/faultline/internal/runner/env"
-	"github.com/hmdsefi/faultline/internal/runner/sweep"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simnet"
 )
@@ -226,7 +226,7 @@ func checkScenarios() map[string]scenario {
 		"slow-pass":       {setup: with(func(*testing.T, *World) { time.Sleep(50 * time.Millisecond) })},
 		"checked":         {setup: with(func(_ *testing.T, w *World) { w.Final("end", func() error { return nil }) })},
 		"wrong-later": {opt: Options{KeepGoing: true, Seeds: 5}, setup: with(func(t *testing.T, w *World) {
-			if w.Seed() != sweep.Seeds(t.Name(), 0).At(0) {
+			if w.Seed() != driver.Seeds(t.Name(), 0).At(0) {
 				w.Server("n1", nil)
 			}
 		})},

@@ -12,9 +12,9 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
-	"github.com/hmdsefi/faultline/internal/runner/describe"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/shrinker"
+	"github.com/hmdsefi/faultline/internal/runner/wording"
 	"github.com/hmdsefi/faultline/internal/tracediff"
 	"github.com/hmdsefi/faultline/kernel"
 )
@@ -49,9 +49,9 @@ func TestFatesFollowOperations(t *testing.T) {
 		if small == nil {
 			t.Fatal(note)
 		}
-		n := describe.Count(small.After)
+		n := wording.Count(small.After)
 		lost := slices.IndexFunc(small.After.Choices, func(c kernel.Choice) bool { return c.Point == "net/c>n1/drop" })
-		if n != (describe.Counts{Choices: 1, Operations: 1}) || lost < 0 || small.After.Choices[lost].N > 1 {
+		if n != (wording.Counts{Choices: 1, Operations: 1}) || lost < 0 || small.After.Choices[lost].N > 1 {
 			t.Errorf("left are %v: %v", n, shrinker.DescribeSchedule(small.After, nil))
 		}
 		return
@@ -113,8 +113,8 @@ func withoutTime(t *testing.T) (*shrinker.Result, *shrinker.Shrinker) {
 func TestKeepsWhatWasFoundBefore(t *testing.T) {
 	first, s := withoutTime(t)
 	again, note := s.Shrink()
-	if again == nil || describe.Count(again.After) != describe.Count(first.After) {
-		t.Errorf("left are %v, before it were %v (%s)", describe.Count(again.After), describe.Count(first.After), note)
+	if again == nil || wording.Count(again.After) != wording.Count(first.After) {
+		t.Errorf("left are %v, before it were %v (%s)", wording.Count(again.After), wording.Count(first.After), note)
 	}
 }
 
@@ -155,7 +155,7 @@ func leftIn(t *testing.T, data []byte) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return describe.Count(s).String()
+	return wording.Count(s).String()
 }
 
 // A run that ends in the same failure on another way each time is given up: what is
@@ -323,7 +323,7 @@ func patient(t *testing.T) (runConfig, *runResult) {
 	t.Helper()
 	for seed := range uint64(20) {
 		r := shopRecipe(t, hoard, seed)
-		if x := r.execute(time.Time{}); describe.Count(x.System.Schedule()).Operations > 2 {
+		if x := r.execute(time.Time{}); wording.Count(x.System.Schedule()).Operations > 2 {
 			return r, x
 		}
 	}
@@ -336,8 +336,8 @@ func patient(t *testing.T) (runConfig, *runResult) {
 func TestGuessesWithTheSameFaults(t *testing.T) {
 	r, x := patient(t)
 	small, note := shrinkOf(r, x)
-	if small == nil || describe.Count(small.After) != (describe.Counts{Operations: 2}) {
-		t.Errorf("left are %v: %s", describe.Count(small.After), note)
+	if small == nil || wording.Count(small.After) != (wording.Counts{Operations: 2}) {
+		t.Errorf("left are %v: %s", wording.Count(small.After), note)
 	}
 }
 
@@ -374,7 +374,7 @@ func TestGuessesThatItTakesNoFault(t *testing.T) {
 			continue
 		}
 		small, note := shrinkOf(r, x)
-		if small == nil || describe.Count(small.After) != (describe.Counts{Operations: 1}) {
+		if small == nil || wording.Count(small.After) != (wording.Counts{Operations: 1}) {
 			t.Fatalf("left is %v, not the operation at which it breaks by itself (%s)", small.Text(), note)
 		}
 		return
@@ -402,8 +402,8 @@ func TestGoesOnWithWhatWasCutShort(t *testing.T) {
 	c := shrinkConfig(r, x)
 	c.Run, c.Budget = withWork(c.Run, time.Hour), 480*time.Hour
 	small, note := shrinker.New(c).Shrink()
-	if small == nil || describe.Count(small.After) != (describe.Counts{Operations: 10}) {
-		t.Errorf("left are %v: %s", describe.Count(small.After), note)
+	if small == nil || wording.Count(small.After) != (wording.Counts{Operations: 10}) {
+		t.Errorf("left are %v: %s", wording.Count(small.After), note)
 	}
 }
 

@@ -11,12 +11,12 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/runner/driver"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/logs"
 	"github.com/hmdsefi/faultline/internal/runner/ordinary"
+	"github.com/hmdsefi/faultline/internal/runner/ordinary/classify"
 	"github.com/hmdsefi/faultline/internal/runner/run"
-	"github.com/hmdsefi/faultline/internal/runner/sweep"
-	"github.com/hmdsefi/faultline/internal/runner/triage"
 	"github.com/hmdsefi/faultline/internal/runner/unit"
 	"github.com/hmdsefi/faultline/internal/testpattern"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
@@ -63,7 +63,7 @@ func TestWith(t *testing.T, opt Options, f func(t *testing.T)) {
 		t.Fatalf("faultline: Options.Preemptions is %d; it must not be negative", opt.Preemptions)
 	}
 	if testbinary.Starter() == os.Getppid() { // else the process that has started this one has counted it
-		sweep.CountOrdinary()
+		ordinary.Count()
 	}
 	ContinueSimulated(t)
 	test := unit.Test{Name: t.Name(), Body: f}
@@ -118,7 +118,7 @@ func newSearch(t *testing.T, opt Options, test unit.Test) *ordinary.Search {
 	o.Search = ordinary.Search{
 		T:         t,
 		Test:      test,
-		Plan:      sweep.Ordinary{Preemptions: opt.Preemptions, Known: new(triage.Known)},
+		Kind:      ordinary.Kind{Preemptions: opt.Preemptions, Known: new(classify.Known)},
 		Simulator: o,
 	}
 	opt.Duration = cmp.Or(opt.Duration, defaultTestDuration)
@@ -128,7 +128,7 @@ func newSearch(t *testing.T, opt Options, test unit.Test) *ordinary.Search {
 	if o.servers != nil { // as on loopback, the bytes are not hashed: a test may store a stack trace, whose addresses vary
 		opt.Net.NoDigest = true
 	}
-	o.opt, o.Test.Limit, o.Test.Known = opt, opt.Duration, o.Plan.Known.Recognizes
+	o.opt, o.Test.Limit, o.Test.Known = opt, opt.Duration, o.Kind.Known.Recognizes
 	var err error
 	if o.Settings, err = env.Read(env.Environ()); err == nil {
 		_, err = opt.overriddenBy(o.Settings).complete()
@@ -136,7 +136,7 @@ func newSearch(t *testing.T, opt Options, test unit.Test) *ordinary.Search {
 	if err != nil {
 		t.Fatal(err)
 	}
-	o.Plan.MaxDelay, o.Plan.VaryStart = opt.overriddenBy(o.Settings).MaxDelay, opt.VaryStart
+	o.Kind.MaxDelay, o.Kind.VaryStart = opt.overriddenBy(o.Settings).MaxDelay, opt.VaryStart
 	return &o.Search
 }
 
@@ -157,8 +157,8 @@ func (o *ordinaryTest) setup(w *World) {
 // RunOnce implements [ordinary.Simulator].
 func (o *ordinaryTest) RunOnce(c run.Config) *ordinary.Result {
 	opt, _ := o.opt.overriddenBy(o.Settings).complete() // newSearch has checked them
-	x := runConfig{Config: c, opt: opt, setup: o.setup}.execute(sweep.Deadline(o.T))
-	o.Plan.UsedServer = o.Plan.UsedServer || x.System != nil && x.System.Tally.UsedServer
+	x := runConfig{Config: c, opt: opt, setup: o.setup}.execute(driver.Deadline(o.T))
+	o.Kind.UsedServer = o.Kind.UsedServer || x.System != nil && x.System.Tally.UsedServer
 	if x.world == nil {
 		return &ordinary.Result{Result: x.Result, Hangs: true}
 	}
@@ -166,9 +166,9 @@ func (o *ordinaryTest) RunOnce(c run.Config) *ordinary.Result {
 }
 
 // NewSweep implements [ordinary.Simulator].
-func (o *ordinaryTest) NewSweep() *sweep.Sweep {
+func (o *ordinaryTest) NewSweep() *driver.Sweep {
 	o.T.Helper()
-	return newSweep(o.T, o.opt, o.setup, env.Environ(), func(s *sweep.Options) { s.Ordinary = &o.Plan })
+	return newSweep(o.T, &o.Kind, o.opt, o.setup, env.Environ())
 }
 
 // SkipIfUnavailable implements [ordinary.Simulator].

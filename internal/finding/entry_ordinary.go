@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/hmdsefi/faultline/internal/legacy"
 )
 
 // Excuse keeps a failure from failing a test.
@@ -52,7 +54,7 @@ func (s Signature) String() string {
 
 // parseSignature reads a recorded signature. The result has either its brief form or its whole form.
 func parseSignature(text string) Signature {
-	text = upgraded(text)
+	text = legacy.Upgraded(text)
 	at := strings.LastIndex(text, marksField)
 	if at < 0 {
 		return Signature{Brief: text}
@@ -95,7 +97,7 @@ func (s Signature) Fits(e Excuse) bool {
 // Covers reports whether an excuse covers a failure whose class is known.
 func Covers(e Excuse, found Finding) bool {
 	now := parseSignature(found.Signature)
-	if brief := upgraded(e.Signature); strings.Contains(separator+now.Whole+separator, separator+brief+separator) {
+	if brief := legacy.Upgraded(e.Signature); strings.Contains(separator+now.Whole+separator, separator+brief+separator) {
 		now.Brief = brief
 	}
 	return now.Fits(e) && e.Allows(found.Class, found.Former, now.Frequency)

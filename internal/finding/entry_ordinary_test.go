@@ -3,6 +3,8 @@ package finding
 import (
 	"strings"
 	"testing"
+
+	"github.com/hmdsefi/faultline/internal/legacy"
 )
 
 func TestRenamed(t *testing.T) {
@@ -22,7 +24,7 @@ func TestRenamed(t *testing.T) {
 func TestOldEntriesOfAHang(t *testing.T) {
 	const old = "the test has not ended after # of virtual time"
 	for recorded, want := range map[string]string{"limit | " + old: "limit | hang", "TestA | " + old: "TestA | " + old} {
-		if got := upgraded(recorded); got != want {
+		if got := legacy.Upgraded(recorded); got != want {
 			t.Errorf("%q becomes %q, want %q", recorded, got, want)
 		}
 	}

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+
+	"github.com/hmdsefi/faultline/internal/legacy"
 )
 
 // RunEntry is the accepted form of a failure of faultline.Run. A written check fails in the same words for many bugs, so
@@ -95,15 +97,9 @@ func (e RunEntry) Fits(signature string) bool {
 	return ok && (needs == e.Needs() || slices.EqualFunc(e.named(), strings.Split(needs, AndFault), Need.fits))
 }
 
-// FitsRace reports whether the recorded signature of a scenario's race stands for the failure. Releases differ
-// in where they hold a request up, so the recorded hold may be at any call in the race's window. window has
-// the functions of each such call, and is empty if the race shows none.
+// FitsRace reports whether a signature that an earlier release has recorded for a race stands for the failure.
+// See [legacy.IsHoldOfRace] for the window.
 func (e RunEntry) FitsRace(signature string, window [][]string) bool {
 	needs, ok := strings.CutPrefix(signature, e.Failure+needsField)
-	if !ok || !strings.HasPrefix(needs, "hold-call") || strings.Contains(needs, AndFault) {
-		return ok && needs == RunEntry{}.Needs() // a stall has never had a place
-	}
-	_, place, hasPlace := strings.Cut(needs, inPlace)
-	isHeldIn := func(functions []string) bool { return includes(functions, strings.Split(place, " < ")) }
-	return !hasPlace || len(window) == 0 || slices.ContainsFunc(window, isHeldIn)
+	return ok && legacy.IsHoldOfRace(needs, window)
 }

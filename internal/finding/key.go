@@ -12,10 +12,10 @@ package finding
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/hmdsefi/faultline/internal/legacy"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -49,32 +49,10 @@ func (k Key) Identity() string {
 	return k.Signature() + separator + k.Reason + k.Lines
 }
 
-// WaitsIn precedes the waiting functions at the end of the site of a deadlock or a leak. Older files have sites without them.
-const WaitsIn = " @ "
-
-// wrongIn precedes the wrong fields at the end of a site in a findings file. Older files have sites without them.
-const wrongIn = "; wrong fields: "
-
 // SiteWithFields returns the site as a findings file stores it.
 func (k Key) SiteWithFields() string {
 	if k.Breach == nil || len(k.Breach.Fields) == 0 {
 		return k.Site
 	}
-	return k.Site + wrongIn + strings.Join(slices.Sorted(slices.Values(k.Breach.Fields)), ", ")
+	return k.Site + legacy.WrongIn + strings.Join(slices.Sorted(slices.Values(k.Breach.Fields)), ", ")
 }
-
-// OlderSite returns the site that older files have for the same failure.
-func OlderSite(site string) string {
-	site, _, _ = strings.Cut(site, wrongIn)
-	site, _, _ = strings.Cut(site, WaitsIn)
-	return site
-}
-
-// HangSite is the site of every hang. Pins and files of accepted failures store it.
-const HangSite = "hang"
-
-// oldHang matches the sentences that older files have as the site of a hang.
-var oldHang = regexp.MustCompile(`^((?:limit \| )*)the (?:test has not ended|run needed more than) [^|]*[^| ]`)
-
-// upgraded returns a recorded signature or site of an ordinary test in today's form.
-func upgraded(recorded string) string { return oldHang.ReplaceAllString(recorded, "${1}"+HangSite) }

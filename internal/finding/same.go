@@ -2,9 +2,8 @@ package finding
 
 import (
 	"slices"
-	"strings"
 
-	"github.com/hmdsefi/faultline/internal/mask"
+	"github.com/hmdsefi/faultline/internal/legacy"
 )
 
 // SameFailure reports whether two runs of one binary have failed in the same way.
@@ -14,21 +13,10 @@ func SameFailure(a, b Key) bool { return a.Identity() == b.Identity() }
 // A record without a site stands for every failure of its check.
 func SameAfterEdits(recorded, now Key) bool {
 	fits := func(k Key) bool {
-		return recorded.Kind == k.Kind && recorded.Check == k.Check && sameSite(recorded.Site, k.Site)
+		hasSite := recorded.Site == "" || recorded.Site == k.Site || legacy.IsSiteOf(recorded.Site, k.Site)
+		return recorded.Kind == k.Kind && recorded.Check == k.Check && hasSite
 	}
 	return fits(now) || slices.ContainsFunc(now.Aliases, fits)
-}
-
-func sameSite(recorded, now string) bool {
-	if recorded == "" || recorded == now {
-		return true
-	}
-	if _, functions, ok := strings.Cut(recorded, WaitsIn); ok { // our own words before them do not count
-		return strings.HasSuffix(now, WaitsIn+functions)
-	}
-	const value = " " + mask.Value // anomalies of isolation used to end with a count
-	now = OlderSite(now)
-	return strings.TrimSuffix(recorded, value) == strings.TrimSuffix(now, value) || upgraded(recorded) == now
 }
 
 // SameCause reports whether two findings of a package have one cause. One sleep that is too short can fail many checks,

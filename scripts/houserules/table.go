@@ -60,7 +60,7 @@ var table = map[string]moduleRule{
 		siblings: []string{"human", "internal", "internal/runner", "kernel", "simnet", "simdisk", "simgo", "fault", "history", "artifact", "timeline"},
 	},
 	"scenario": {
-		siblings: []string{"human", "internal", "internal/runner", "kernel", "simgo", "fault", "artifact", "faultline"},
+		siblings: []string{"human", "internal", "internal/runner", "kernel", "simdisk", "simgo", "fault", "artifact", "faultline"},
 	},
 	"cmd-faultline": {
 		siblings: []string{"human", "internal", "artifact", "timeline", "fault", "kernel", "simgo", "detvet"},

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/hmdsefi/faultline/internal/finding"
+	"github.com/hmdsefi/faultline/internal/legacy"
 )
 
 // State says what has become of a finding.
@@ -34,7 +35,7 @@ type Signature struct {
 
 // Older returns the signature that older files have for the same failure.
 func (s Signature) Older() Signature {
-	s.Site = finding.OlderSite(s.Site)
+	s.Site = legacy.OlderSite(s.Site)
 	return s
 }
 

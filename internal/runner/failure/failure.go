@@ -6,7 +6,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/hmdsefi/faultline/internal/finding"
+	"github.com/hmdsefi/faultline/internal/legacy"
 	"github.com/hmdsefi/faultline/internal/mask"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
@@ -87,7 +87,7 @@ const maxSite = 160 // bytes of a site
 // For a deadlock or a leak, the functions that wait follow. Pinned schedules store it.
 func Site(f *kernel.Failure) string {
 	if IsHang(f) {
-		return finding.HangSite
+		return legacy.HangSite
 	}
 	if function := culprit(f); function != "" {
 		return function
@@ -96,7 +96,7 @@ func Site(f *kernel.Failure) string {
 	text := withoutValues(line)
 	text = strings.ToValidUTF8(text[:min(len(text), maxSite)], "")
 	if waits := blamedWaits(f); len(waits) > 0 {
-		text += finding.WaitsIn + functionsOf(waits)
+		text += legacy.WaitsIn + functionsOf(waits)
 	}
 	return text
 }
@@ -116,3 +116,16 @@ func withoutValues(line string) string {
 // IsDataRace reports whether a failure is a data race. The race detector forgets some accesses, so it can
 // miss a race in one run of a seed and find it in the next. That is no lack of determinism.
 func IsDataRace(f *kernel.Failure) bool { return f != nil && f.Kind == simgo.KindRace }
+
+// IsRepeatable reports whether replays can tell more about a failure. Only such a failure can be accepted.
+func IsRepeatable(f *kernel.Failure) bool {
+	switch f.Kind {
+	case simgo.KindRace, KindError: // package testing has marked the test as failed
+		return false
+	case KindDeterminism, KindTimeout, KindLimit, simgo.KindLoop: // replays say nothing, or take long
+		return false
+	case kernel.KindMisuse: // the run has tested nothing
+		return false
+	}
+	return f.Check != SetupCheck
+}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/hmdsefi/faultline/internal/finding"
+	"github.com/hmdsefi/faultline/internal/legacy"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -18,12 +19,8 @@ func KeyOf(f *kernel.Failure) finding.Key {
 		key.Lines += f.Facts.Subtest
 		key.Breach = f.Facts.Breach
 	}
-	if b := key.Breach; b != nil {
-		for _, words := range append([]*kernel.Failure{b.Former, b.Plain}, b.Aliases...) {
-			if words != nil {
-				key.Aliases = append(key.Aliases, finding.Key{Kind: f.Kind, Check: words.Check, Site: Site(words)})
-			}
-		}
+	for _, words := range legacy.Wordings(f) {
+		key.Aliases = append(key.Aliases, finding.Key{Kind: f.Kind, Check: words.Check, Site: Site(words)})
 	}
 	return key
 }
@@ -34,13 +31,4 @@ func Signature(f *kernel.Failure) string { return KeyOf(f).Signature() }
 // Same is [finding.SameFailure]. It is false for nil, which stands for a run that has passed.
 func Same(a, b *kernel.Failure) bool {
 	return a != nil && b != nil && finding.SameFailure(KeyOf(a), KeyOf(b))
-}
-
-// InFormerWords returns a failure as earlier releases have worded it.
-func InFormerWords(f *kernel.Failure) *kernel.Failure {
-	if b := KeyOf(f).Breach; b != nil && b.Former != nil {
-		f = new(*f)
-		f.Check, f.Message = b.Former.Check, b.Former.Message
-	}
-	return f
 }

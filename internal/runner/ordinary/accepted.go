@@ -27,18 +27,18 @@ func (o *Search) readAccepted(test gotest.Test) {
 	for _, e := range file.Entries {
 		isOwn := e.Test == testpattern.Top(test.Name) || e.Test == accepted.AllTests
 		if e.Package == test.Package && isOwn && e.Class.IsAcceptedByTest() {
-			o.Plan.Known.Add(e.Excuse())
+			o.Kind.Known.Add(e.Excuse())
 		}
 	}
-	o.Plan.Accepting = protocol.SweepsAccept()
-	o.Plan.OnlyRecords = o.Plan.Accepting
-	o.Plan.Known.ChecksStalls = o.Plan.Accepting || !o.Plan.Known.Empty()
+	o.Kind.Accepting = protocol.SweepsAccept()
+	o.Kind.OnlyRecords = o.Kind.Accepting
+	o.Kind.Known.ChecksStalls = o.Kind.Accepting || !o.Kind.Known.Empty()
 }
 
 // reportAccepted says which accepted failures have come up, and passes the new failures on to --accept.
 func (o *Search) reportAccepted(test gotest.Test, outcome protocol.Outcome) {
 	o.T.Helper()
-	if o.Plan.Known.Empty() || env.WorkerOf != "" {
+	if o.Kind.Known.Empty() || env.WorkerOf != "" {
 		return
 	}
 	failures := &protocol.SweepFailures{Test: test.Name, Ordinary: true, Complete: !outcome.Cut && !o.T.Failed()}
@@ -49,7 +49,7 @@ func (o *Search) reportAccepted(test gotest.Test, outcome protocol.Outcome) {
 		}
 	}
 	for _, f := range outcome.Findings {
-		if o.Plan.Records(f) {
+		if o.Kind.records(f) {
 			failures.Found = append(failures.Found, f.Excuse())
 		}
 	}
@@ -61,7 +61,7 @@ func (o *Search) reportAccepted(test gotest.Test, outcome protocol.Outcome) {
 // metEntries returns the failures that have come up and that entries cover.
 func (o *Search) metEntries() (all []protocol.Excused) {
 	isOfThisRun := func(excuse finding.Excuse) bool { return excuse.Entry == "" }
-	for _, met := range o.Plan.Known.Met() {
+	for _, met := range o.Kind.Known.Met() {
 		met.By = slices.DeleteFunc(met.By, isOfThisRun)
 		if len(met.By) > 0 {
 			all = append(all, met)

@@ -11,12 +11,12 @@ import (
 	"github.com/hmdsefi/faultline/internal/cputime"
 	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/runner/driver"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
+	"github.com/hmdsefi/faultline/internal/runner/ordinary/classify"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/suite"
-	"github.com/hmdsefi/faultline/internal/runner/sweep"
-	"github.com/hmdsefi/faultline/internal/runner/triage"
 	"github.com/hmdsefi/faultline/internal/runner/unit"
 	"github.com/hmdsefi/faultline/internal/testpattern"
 	"github.com/hmdsefi/faultline/kernel"
@@ -51,11 +51,11 @@ func (o *Search) RunExisting(s *protocol.Suite, search protocol.Search, result *
 	o.T.Helper()
 	e := newExistingTest(o, s, search, result)
 	if protocol.Debugging != nil { // breakpoints are for the replay alone
-		e.Simulator.SkipIfUnavailable(e.Simulator.NewSweep().Run())
+		e.runSweep()
 		return
 	}
 	began := cputime.Used()
-	e.Test.MostWork = sweep.LargestRun(e.Settings)
+	e.Test.MostWork = driver.LargestRun(e.Settings)
 	x := e.runAloneOrWithSiblings()
 	e.Test.MostWork = 0
 	var unreached []string
@@ -63,7 +63,7 @@ func (o *Search) RunExisting(s *protocol.Suite, search protocol.Search, result *
 		unreached, result.FailsLate = x.Test.Unreached(), x.Failure != nil && x.Test.HasPassed()
 	}
 	defer func() {
-		result.UsedServer, result.Unreached = e.Plan.UsedServer, unreached
+		result.UsedServer, result.Unreached = e.Kind.UsedServer, unreached
 		if x.System != nil && x.System.Tally.Hint != "" {
 			result.Warnings = append(result.Warnings, x.System.Tally.Hint)
 		}
@@ -98,15 +98,15 @@ func newExistingTest(
 ) *existingTest {
 	e := &existingTest{Search: o, suite: s, search: search, result: result}
 	e.Shown = true // not the runs before the sweep
-	e.Plan.Shares, e.Plan.Rounds, e.Plan.Accepting = search.Shares, s.Count, s.Accept
+	e.Kind.Shares, e.Kind.Rounds, e.Kind.Accepting = search.Shares, s.Count, s.Accept
 	hasEntries := slices.ContainsFunc(search.Excuses, func(e finding.Excuse) bool { return e.Entry != "" })
-	e.Plan.ExactClass = hasEntries || s.Accept || s.Since != "" || s.WarnOnTiming
-	e.Plan.Known.ChecksStalls = e.Plan.ExactClass
-	e.Plan.Told, e.Plan.WarnOnTiming = search.Told, s.WarnOnTiming
-	e.Plan.Tell = func(f protocol.Failure) {
+	e.Kind.ExactClass = hasEntries || s.Accept || s.Since != "" || s.WarnOnTiming
+	e.Kind.Known.ChecksStalls = e.Kind.ExactClass
+	e.Kind.Told, e.Kind.WarnOnTiming = search.Told, s.WarnOnTiming
+	e.Kind.Tell = func(f protocol.Failure) {
 		f.Test, f.WithSiblings = search.Test, result.WithSiblings
 		suite.Tell(search, f)
-		e.Plan.Told = suite.WithCause(e.Plan.Told, f)
+		e.Kind.Told = suite.WithCause(e.Kind.Told, f)
 	}
 	e.wanted = search.Wanted
 	e.setScope(search.WithSiblings)
@@ -126,9 +126,9 @@ func (e *existingTest) setScope(withSiblings bool) {
 		if s.Searched && s.Apart {
 			scope.Held = append(scope.Held, s.Name)
 		}
-		e.Plan.NoBound = e.Plan.NoBound || s.Searched && !s.Apart // their schedules multiply, and each has met the bound
+		e.Kind.NoBound = e.Kind.NoBound || s.Searched && !s.Apart // their schedules multiply, and each has met the bound
 	}
-	e.Test.Scope, e.result.WithSiblings, e.Plan.Via = scope, withSiblings, e.invocation(scope)
+	e.Test.Scope, e.result.WithSiblings, e.Kind.Via = scope, withSiblings, e.invocation(scope)
 }
 
 // invocation returns the command line that runs the same scope again.
@@ -202,7 +202,7 @@ func (e *existingTest) tookTooLong(x *Result) bool {
 		e.result.NotSimulated, e.result.TooLarge = x.Test.TooLarge(), true
 		return true
 	}
-	if deadline := sweep.Deadline(e.T); !x.Hangs || !deadline.IsZero() && time.Now().After(deadline) {
+	if deadline := driver.Deadline(e.T); !x.Hangs || !deadline.IsZero() && time.Now().After(deadline) {
 		return false
 	}
 	e.result.NotSimulated, e.result.Failure = "it takes too long in the simulation", x.Failure.Message
@@ -215,7 +215,7 @@ func (e *existingTest) limitLaterRuns(x *Result, took time.Duration) {
 	e.Simulator.AllowEvents(unit.Leeway * x.End.Events)
 	if x.Failure == nil {
 		e.Test.Usual = unit.Usual{Work: x.System.ProgramWork, Virtual: x.End.Time.Sub(0)}
-		e.Plan.Large = e.Test.Usual.IsLarge()
+		e.Kind.Large = e.Test.Usual.IsLarge()
 		e.Simulator.AllowTime(moreTime * took)
 	}
 }
@@ -224,7 +224,7 @@ func (e *existingTest) limitLaterRuns(x *Result, took time.Duration) {
 // observations: the run has asked for such a thing, and no other schedule passes. The third is the run on the real machine.
 func (e *existingTest) isSetAside(x *Result) bool {
 	why := x.System.Tally.Refusal
-	switch class := triage.ClassOfKind(x.Failure); {
+	switch class := classify.ClassOfKind(x.Failure); {
 	case why != "":
 	case x.System.Tally.UsedServer && x.System.Tally.FailedCheck:
 		return false
@@ -260,7 +260,7 @@ func (e *existingTest) suspectOf(x *Result) string {
 }
 
 func (e *existingTest) hasPassingSchedule(f *kernel.Failure) bool {
-	_, _, found := triage.PassingSeed(func(c run.Config) *run.Result {
+	_, _, found := classify.PassingSeed(func(c run.Config) *run.Result {
 		x := e.Simulator.RunOnce(c)
 		if !x.Hangs { // a test that waits for a finalizer collects hundreds of times
 			x.System.ProgramWork += x.Test.CollectionWork()
@@ -297,15 +297,15 @@ func (e *existingTest) showsLogOf(test string) bool {
 func (e *existingTest) sweep(x *Result) {
 	e.T.Helper()
 	for _, excuse := range e.search.Excuses {
-		e.Plan.Known.Add(excuse)
+		e.Kind.Known.Add(excuse)
 	}
-	if e.Plan.Known.AllBut(e.wanted); e.replaysWanted() {
+	if e.Kind.Known.AllBut(e.wanted); e.replaysWanted() {
 		return
 	}
-	e.Shown, e.Plan.Touched = false, e.result.Touched
+	e.Shown, e.Kind.Touched = false, e.result.Touched
 	e.result.Outcome = e.Search.search(x)
-	e.result.Touched = e.Plan.Touched
-	if why := e.Plan.Refusal; why != "" {
+	e.result.Touched = e.Kind.Touched
+	if why := e.Kind.Refusal; why != "" {
 		e.result.Warnings = append(e.result.Warnings, "some schedules have no verdict, because they are not simulated: "+why)
 	}
 	e.result.Accepted = e.metEntries()
@@ -330,8 +330,8 @@ func (e *existingTest) replaysWanted() bool {
 	if x.Failure == nil {
 		return false
 	}
-	verdict := triage.Classify(e.Plan.Known.Isolate(e.runPastKnown, x.Failure), x, x.Failure)
-	if found := triage.FindingOf(x.Failure, verdict); triage.IsWanted(e.wanted, found) {
+	verdict := classify.Classify(e.Kind.Known.Isolate(e.runPastKnown, x.Failure), x, x.Failure)
+	if found := classify.FindingOf(x.Failure, verdict); classify.IsWanted(e.wanted, found) {
 		e.result.Findings, e.result.Cut = []finding.Finding{found}, true
 	}
 	return e.result.Cut

@@ -13,11 +13,11 @@ import (
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/runner/driver"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
+	"github.com/hmdsefi/faultline/internal/runner/ordinary/classify"
 	"github.com/hmdsefi/faultline/internal/runner/run"
-	"github.com/hmdsefi/faultline/internal/runner/sweep"
-	"github.com/hmdsefi/faultline/internal/runner/triage"
 	"github.com/hmdsefi/faultline/internal/runner/unit"
 	"github.com/hmdsefi/faultline/simgo"
 )
@@ -27,7 +27,7 @@ type Search struct {
 	T         *testing.T
 	Settings  *env.Settings
 	Test      unit.Test // each run gets a copy
-	Plan      sweep.Ordinary
+	Kind      Kind
 	Simulator Simulator
 	Shown     bool // what the test prints has been shown
 
@@ -38,8 +38,8 @@ type Search struct {
 type Simulator interface {
 	// RunOnce runs the test once, outside of a sweep.
 	RunOnce(run.Config) *Result
-	// NewSweep returns a sweep of the test with the search's plan.
-	NewSweep() *sweep.Sweep
+	// NewSweep returns a sweep of the test with the search's kind.
+	NewSweep() *driver.Sweep
 	// SkipIfUnavailable ends the test if this machine cannot simulate it. It does nothing for nil.
 	SkipIfUnavailable(*run.SkipError)
 	// AllowEvents limits the events of later runs, but not below the default.
@@ -60,7 +60,7 @@ func (o *Search) Run() {
 	t := o.T
 	t.Helper()
 	if protocol.Debugging != nil { // breakpoints are for the replay alone
-		o.Simulator.SkipIfUnavailable(o.Simulator.NewSweep().Run())
+		o.runSweep()
 		return
 	}
 	x := o.runDefault()
@@ -75,6 +75,16 @@ func (o *Search) Run() {
 	if skips && !t.Failed() {
 		t.SkipNow()
 	}
+}
+
+// runSweep makes one sweep of the test.
+func (o *Search) runSweep() *driver.Sweep {
+	o.T.Helper()
+	s := o.Simulator.NewSweep()
+	// A program cannot notice the limit, and short runs are faster when no other thread wakes up.
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	o.Simulator.SkipIfUnavailable(s.Run())
+	return s
 }
 
 // runDefault runs the default schedule.
@@ -121,28 +131,29 @@ func (o *Search) search(first *Result) (outcome protocol.Outcome) {
 	if first.Failure == nil {
 		*first = Result{Result: *first.Outline()}
 	}
-	if o.Plan.Large {
+	if o.Kind.Large {
 		runtime.GC() // the next run then reuses the memory of the default run
 	}
 	most := mostFindings
-	if o.Plan.Accepting || o.Plan.WarnOnTiming {
+	if o.Kind.Accepting || o.Kind.WarnOnTiming {
 		most = mostAcceptedFindings
 	}
 	times := map[finding.Excuse]int{} // that each failure was reported
-	for ; ; o.Plan.Again = true {
+	for ; ; o.Kind.Again = true {
 		x := o.pastKnown(&first.Result)
-		s := o.Simulator.NewSweep()
-		s.Charge(x)
-		o.Simulator.SkipIfUnavailable(s.Run())
-		s.ReportRace(x.Failure) // a race in something that is set up on first use is not in later runs
-		outcome.Schedules = s.Schedules()
-		for _, r := range slices.Concat(first.System.Tally.Remarks, s.Remarks()) {
+		o.Kind.Default = x
+		s := o.runSweep()
+		found := o.Kind.findings
+		if s.ReportRace(x.Failure) { // a race in something that is set up on first use is not in later runs
+			found = append(found, classify.FindingOf(x.Failure, classify.Verdict{Class: finding.DataRace}))
+		}
+		outcome.Schedules = s.Summary.Schedules
+		for _, r := range slices.Concat(first.System.Tally.Remarks, s.Summary.Remarks) {
 			outcome.Warnings = append(outcome.Warnings, r.Text)
 		}
-		if s.GivenUp() > 0 {
+		if s.Summary.GivenUp > 0 {
 			outcome.Warnings = append(outcome.Warnings, "a random schedule was given up without a verdict, because it took far longer than the default schedule; goroutines spin, or there are very many")
 		}
-		found := s.Findings()
 		for _, f := range found {
 			excuse := f.Excuse()
 			times[excuse]++
@@ -151,8 +162,8 @@ func (o *Search) search(first *Result) (outcome protocol.Outcome) {
 				outcome.Findings = append(outcome.Findings, f)
 			}
 			excuse.Confirmed = n > 1
-			o.Plan.Known.Add(excuse)
-			endsSearch := f.Class.EndsSearch() && !o.Plan.Accepting || triage.IsWanted(o.wanted, f)
+			o.Kind.Known.Add(excuse)
+			endsSearch := f.Class.EndsSearch() && !o.Kind.Accepting || classify.IsWanted(o.wanted, f)
 			isUnavoidable := n > 2
 			outcome.Cut = outcome.Cut || isUnavoidable || endsSearch
 		}
@@ -167,7 +178,7 @@ func (o *Search) search(first *Result) (outcome protocol.Outcome) {
 
 // pastKnown returns a run of the default schedule that has no known failure. first is such a run with any failure.
 func (o *Search) pastKnown(first *run.Result) *run.Result {
-	known := o.Plan.Known
+	known := o.Kind.Known
 	if first.Failure == nil || known.Empty() || first.Failure.Kind == simgo.KindRace && !known.Covers(first) {
 		return first
 	}
@@ -177,5 +188,5 @@ func (o *Search) pastKnown(first *run.Result) *run.Result {
 // runPastKnown runs the test once, outside of a sweep. The run passes if its only failures are known.
 func (o *Search) runPastKnown(c run.Config) *run.Result {
 	once := func(c run.Config, _ time.Time) *run.Result { return &o.Simulator.RunOnce(c).Result }
-	return o.Plan.Known.Filter(once)(c, time.Time{})
+	return o.Kind.Known.Filter(once)(c, time.Time{})
 }

@@ -22,6 +22,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/shrinker"
+	"github.com/hmdsefi/faultline/internal/runner/source"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 	"github.com/hmdsefi/faultline/timeline"
@@ -92,13 +93,13 @@ func (rep *Reporter) Save(j Job, x *run.Result, f *kernel.Failure, small *shrink
 var errInternal = errors.New("an internal error, see below")
 
 func (rep *Reporter) save(j Job, x *run.Result, f *kernel.Failure, small *shrinker.Result) *Saved {
-	var kept []string // faults
+	story := j.storyOptions(j.Passing)
 	if small != nil {
 		for i := range small.After.Faults {
-			kept = append(kept, small.After.Faults[i].ID)
+			story.Kept = append(story.Kept, small.After.Faults[i].ID)
 		}
 	}
-	a := rep.newArtifact(j, x, f, compared(timeline.StoryOptions{Kept: kept}, j.Passing))
+	a := rep.newArtifact(j, x, f, story)
 	left, told := &Saved{}, x
 	var b *artifact.Artifact
 	if small != nil {
@@ -106,7 +107,9 @@ func (rep *Reporter) save(j Job, x *run.Result, f *kernel.Failure, small *shrink
 		other := j
 		other.Run = artifact.RunOf(small.After)
 		other.Variant = artifact.ShrunkVariant
-		b = rep.newArtifact(other, small.Run, small.Run.Failure, compared(timeline.StoryOptions{Decisions: small.Decisions(maxDecisions)}, small.Passing))
+		story = j.storyOptions(small.Passing)
+		story.Decisions = small.Decisions(maxDecisions)
+		b = rep.newArtifact(other, small.Run, small.Run.Failure, story)
 		a.Report.Why, b.Report.Why = small.Why, small.Why
 		a.Report.Shrunk = shrunkReport(small, b.Report)
 	}
@@ -115,7 +118,7 @@ func (rep *Reporter) save(j Job, x *run.Result, f *kernel.Failure, small *shrink
 	if rep.Artifacts == "off" {
 		return left
 	}
-	addSources(cmp.Or(b, a).Report.Steps)
+	source.AddTo(cmp.Or(b, a).Report.Steps)
 	left.Dir, left.Err = rep.write(a, b, x, small)
 	if errors.Is(left.Err, artifact.ErrKept) { // a pass beside the failure
 		left.beside = filepath.Join(rep.root(), keyOf(a.Report).Dir())
@@ -153,14 +156,6 @@ func keyOf(r *artifact.Report) artifact.Key {
 // maxDecisions is how many random decisions the story of a shrunk run has.
 const maxDecisions = 8
 
-// compared returns the options of a story with the run that passes, which may be nil.
-func compared(o timeline.StoryOptions, p *shrinker.Passing) timeline.StoryOptions {
-	if p != nil {
-		o.Passing, o.Without = inMemory(p.Run.System.Sim.Seed(), p.Run), p.Without
-	}
-	return o
-}
-
 // newArtifact returns the artifact of a run, in memory.
 func (rep *Reporter) newArtifact(j Job, x *run.Result, f *kernel.Failure, story timeline.StoryOptions) *artifact.Artifact {
 	a := artifact.InMemory(rep.report(j, x, f), nil, nil, nil)
@@ -171,7 +166,6 @@ func (rep *Reporter) newArtifact(j Job, x *run.Result, f *kernel.Failure, story 
 		a.Logs = x.System.Evidence.Logs
 	}
 	rep.Contain("writing the story", func() {
-		story.NeedsRestart, story.IsScenario = j.NeedsRestart, j.Heading != nil
 		steps := timeline.StorySteps(a, story)
 		if j.Heading != nil && j.Heading.Replaces != "" && f != nil {
 			steps[len(steps)-1].Text = artifact.Visible(j.Heading.Title) // the last step is the verdict
@@ -227,7 +221,7 @@ func (rep *Reporter) write(a, b *artifact.Artifact, x *run.Result, small *shrink
 // shrunkReport summarizes the shrunk run, whose report is r, for the report of the whole run.
 func shrunkReport(s *shrinker.Result, r *artifact.Report) *artifact.Shrunk {
 	out := &artifact.Shrunk{Story: r.Story, Time: r.Failure.Time, Event: r.Failure.Event, Node: r.Failure.Node}
-	events, left := s.Events(maxShown)
+	events, left := s.Events(MaxShown)
 	if left > 0 {
 		events = append(events, fmt.Sprintf("%d more in %s", left, artifact.MinimalFile))
 	}

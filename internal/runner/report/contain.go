@@ -39,7 +39,7 @@ func (rep *Reporter) ShowPanics(t *testing.T) {
 		}
 		shown[p.step] = true
 		var b strings.Builder
-		writeIndented(&b, fmt.Sprintf("%v\n%s", p.value, p.stack))
+		WriteIndented(&b, fmt.Sprintf("%v\n%s", p.value, p.stack))
 		t.Errorf("faultline: internal error while %s; please report this as a bug of faultline:\n%s", p.step, &b)
 	}
 	rep.panics = nil
@@ -53,7 +53,7 @@ func PlainFailureText(j Job, f *kernel.Failure, a *Saved) string {
 		headline, message = h.String(), h.beyondTitle(message)
 	}
 	b.WriteString(textPrefix + headline + "\n")
-	writeIndented(&b, message+"\n"+f.Stack)
+	WriteIndented(&b, message+"\n"+f.Stack)
 	b.WriteString("\n")
 	writeReplay(&b, j)
 	if a.Dir != "" {

@@ -1,55 +1,18 @@
 package report
 
 import (
-	"reflect"
 	"slices"
 
 	"github.com/hmdsefi/faultline/artifact"
-	"github.com/hmdsefi/faultline/internal/runner/curl"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 )
 
-// exchangesOf returns the requests of a scenario's recorded run, with their curl commands.
+// exchangesOf returns the requests of a recorded run, if its executor has kept them.
 func exchangesOf(x *run.Result) []artifact.Exchange {
 	if x.System == nil || x.System.Evidence.Exchanges == nil {
 		return nil
 	}
-	list := foldRepeats(x.System.Evidence.Exchanges())
-	if gap := len(list) - artifact.MaxExchanges; gap > 0 { // the beginning has the setup, and the end the failure
-		const half = artifact.MaxExchanges / 2
-		list = slices.Concat(list[:half], list[half+gap:])
-		list[half].Gap = gap
-	}
-	curl.AddCommands(list)
-	return list
-}
-
-// foldRepeats only counts a read that shows nothing new since the last step. The client sends many
-// such reads while it waits for a state.
-func foldRepeats(all []artifact.Exchange) (list []artifact.Exchange) {
-	latest := map[string]int{} // the index of each read since the last step
-	for _, e := range all {
-		i, isKnown := latest[e.Name]
-		switch {
-		case !e.IsRead:
-			clear(latest)
-		case isKnown && repeats(e, list[i]):
-			list[i].Repeats++
-			continue
-		default:
-			latest[e.Name] = len(list)
-		}
-		list = append(list, e)
-	}
-	return list
-}
-
-// repeats reports whether an exchange follows an earlier exchange, and is equal to it.
-func repeats(e, earlier artifact.Exchange) bool {
-	follows := earlier.Ended != 0 && e.Ended != 0 && earlier.Ended <= e.Sent
-	hasSameRequest := e.URL == earlier.URL && reflect.DeepEqual(e.Request, earlier.Request)
-	hasSameBody := e.Response.Body == earlier.Response.Body && e.Response.Cut == 0
-	return follows && hasSameRequest && hasSameBody && e.Status == earlier.Status && e.Error == earlier.Error
+	return x.System.Evidence.Exchanges()
 }
 
 // unanswered returns the names of the requests that were in progress when a run ended.

@@ -15,15 +15,14 @@ import (
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
-	"github.com/hmdsefi/faultline/internal/runner/describe"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/shrinker"
+	"github.com/hmdsefi/faultline/internal/runner/wording"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
-	"github.com/hmdsefi/faultline/timeline"
 )
 
 // textPrefix begins the text of a failure.
@@ -48,7 +47,7 @@ func (rep *Reporter) FailureText(j Job, x *run.Result, f *kernel.Failure, a *Sav
 	} else {
 		writePlaces(&b, told)
 		b.WriteString(textPrefix + failure.Headline(f) + "\n")
-		writeIndented(&b, message)
+		WriteIndented(&b, message)
 	}
 	if other := j.PinMismatch; other != "" {
 		b.WriteString("\n" + other + "\n")
@@ -59,20 +58,20 @@ func (rep *Reporter) FailureText(j Job, x *run.Result, f *kernel.Failure, a *Sav
 		if j.Heading != nil {
 			shorten = failure.BriefStack
 		}
-		writeIndented(&b, shorten(failure.TrimInternalFrames(f.Stack)))
+		WriteIndented(&b, shorten(failure.TrimInternalFrames(f.Stack)))
 	}
 	switch {
 	case j.Heading != nil && j.Heading.IsBrief:
 	case j.Heading != nil && small != nil && hadNothingToRemove(small):
 		b.WriteString("\nwhat happened:\n")
-		writeIndented(&b, strings.Join(a.story, "\n"))
+		WriteIndented(&b, strings.Join(a.story, "\n"))
 		writeStuck(&b, small.Run, small.Run.Failure)
 	case small != nil:
 		writeShrunk(&b, f, small, a)
 		writeStuck(&b, small.Run, small.Run.Failure)
 	case len(a.steps) > 1: // the last step is the failure
 		b.WriteString("\nwhat happened:\n")
-		writeIndented(&b, strings.Join(a.story, "\n"))
+		WriteIndented(&b, strings.Join(a.story, "\n"))
 		fallthrough
 	default:
 		writeStuck(&b, x, f)
@@ -90,7 +89,11 @@ func (rep *Reporter) FailureText(j Job, x *run.Result, f *kernel.Failure, a *Sav
 	}
 	b.WriteString("\n")
 	writeReplay(&b, j)
-	writeArtifact(&b, j, x, f, a, small)
+	writeArtifact(&b, a, small)
+	if a.Dir != "" && j.Heading == nil { // a finding has a page
+		fmt.Fprintf(&b, "          open %s, or paste %s or %s into a pull request\n", artifact.PageFile, artifact.SpaceFile, artifact.CausesFile)
+	}
+	writeCommands(&b, j, x, f, a)
 	return b.String()
 }
 
@@ -98,7 +101,7 @@ func (rep *Reporter) FailureText(j Job, x *run.Result, f *kernel.Failure, a *Sav
 func (rep *Reporter) DraftText(j Job, x *run.Result) (text string) {
 	const note = "the test was stopped first; the replay shrinks it, and writes its artifact"
 	rep.Contain("describing the failure", func() {
-		r := rep.newArtifact(j, x, x.Failure, timeline.StoryOptions{}).Report
+		r := rep.newArtifact(j, x, x.Failure, j.storyOptions(nil)).Report
 		text = rep.FailureText(j, x, x.Failure, &Saved{isDraft: true, story: r.Story, steps: r.Steps}, nil, note)
 	})
 	return text
@@ -122,7 +125,7 @@ func needsNoFault(x *run.Result, small *shrinker.Result) bool {
 	case x.System == nil:
 		return false
 	case small != nil:
-		events, _ := small.Events(maxShown)
+		events, _ := small.Events(MaxShown)
 		return len(events) == 0
 	}
 	return !slices.ContainsFunc(x.System.Injector.Faults(), func(f fault.Fault) bool { return f.Outcome == fault.Fired })
@@ -141,22 +144,33 @@ func writeReplay(b *strings.Builder, j Job) {
 	}
 }
 
-// writeArtifact says where the artifact is, and what can be done with it.
-func writeArtifact(b *strings.Builder, j Job, x *run.Result, f *kernel.Failure, a *Saved, small *shrinker.Result) {
+// Footer returns the last lines of a failure's text: the replay command, the artifact, and what can be done with it.
+func Footer(j Job, x *run.Result, f *kernel.Failure, a *Saved, small *shrinker.Result) string {
+	var b strings.Builder
+	writeReplay(&b, j)
+	writeArtifact(&b, a, small)
+	writeCommands(&b, j, x, f, a)
+	return b.String()
+}
+
+// writeArtifact says where the artifact is.
+func writeArtifact(b *strings.Builder, a *Saved, small *shrinker.Result) {
 	switch {
 	case a.isDraft:
-		return
 	case a.Dir == "" && a.Err != nil:
 		protocol.NotifyIfFull(a.Err)
 		fmt.Fprintf(b, "artifact: none: %v\n", a.Err)
-		return
 	case a.Dir == "":
 		b.WriteString("artifact: none (turned off)\n")
-		return
+	default:
+		fmt.Fprintf(b, "artifact: %s\n%s", a.Dir, a.missingParts(small))
 	}
-	fmt.Fprintf(b, "artifact: %s\n%s", a.Dir, a.missingParts(small))
-	if !j.Ordinary && j.Heading == nil { // other reports say what the diagrams show, or have a page
-		fmt.Fprintf(b, "          open %s, or paste %s or %s into a pull request\n", artifact.PageFile, artifact.SpaceFile, artifact.CausesFile)
+}
+
+// writeCommands says what can be done with the artifact, if there is one.
+func writeCommands(b *strings.Builder, j Job, x *run.Result, f *kernel.Failure, a *Saved) {
+	if a.Dir == "" {
+		return
 	}
 	if x.System != nil && len(x.System.Evidence.Logs) > 0 {
 		fmt.Fprintf(b, "logs:     faultline logs %s\n", human.ShellQuote(a.Dir))
@@ -183,12 +197,12 @@ func pinFlags(j Job, f *kernel.Failure) (flags string) {
 	return flags
 }
 
-// maxShown is how many entries of a shrunk schedule a report lists.
-const maxShown = 12
+// MaxShown is how many entries of a shrunk schedule a report lists.
+const MaxShown = 12
 
 // writeShrunk says how much the failure f needs, and tells the story of the shrunk run.
 func writeShrunk(b *strings.Builder, f *kernel.Failure, small *shrinker.Result, a *Saved) {
-	switch before, after := describe.Count(small.Before), describe.Count(small.After); {
+	switch before, after := wording.Count(small.Before), wording.Count(small.After); {
 	case after.Total() == 0:
 		b.WriteString("\nit fails in the same way without faults:\n")
 	case after == before && !small.Complete:
@@ -198,7 +212,7 @@ func writeShrunk(b *strings.Builder, f *kernel.Failure, small *shrinker.Result, 
 	default:
 		fmt.Fprintf(b, "\nthe shrunk run fails in the same way with %s:\n", small.Reduction())
 	}
-	writeIndented(b, strings.Join(a.story, "\n"))
+	WriteIndented(b, strings.Join(a.story, "\n"))
 	if was, is := otherValues(f.Message, small.Run.Failure.Message); was != "" {
 		fmt.Fprintf(b, "the shrunk run has %s where the original run has %s\n", is, was)
 	}
@@ -210,15 +224,15 @@ func writeShrunk(b *strings.Builder, f *kernel.Failure, small *shrinker.Result, 
 	}
 }
 
-// hadNothingToRemove reports whether a schedule has had only the choice of a scenario's trial and
+// hadNothingToRemove reports whether a schedule has had only the choice of a trial and
 // one fault or stall, and shrinking has kept both.
 func hadNothingToRemove(small *shrinker.Result) bool {
-	count := describe.Count(small.After)
-	return count == describe.Count(small.Before) && count.Faults <= 1 && count.Total() <= 2
+	count := wording.Count(small.After)
+	return count == wording.Count(small.Before) && count.Faults <= 1 && count.Total() <= 2
 }
 
 // leadsWithReduction reports whether shrinking has reduced the count that [shrinker.Result.Reduction] names first.
-func leadsWithReduction(before, after describe.Counts) bool {
+func leadsWithReduction(before, after wording.Counts) bool {
 	switch {
 	case after.Faults > 0:
 		return after.Faults < before.Faults
@@ -273,8 +287,8 @@ func otherValues(original, shrunk string) (was, is string) {
 	return shown(old), shown(fresh)
 }
 
-// writeIndented writes lines, and escapes what a terminal would act on.
-func writeIndented(b *strings.Builder, text string) {
+// WriteIndented writes lines, and escapes what a terminal would act on.
+func WriteIndented(b *strings.Builder, text string) {
 	for line := range strings.Lines(strings.TrimRight(text, "\n") + "\n") {
 		fields := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
 		for i := range fields {

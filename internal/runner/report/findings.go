@@ -13,9 +13,10 @@ import (
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/timeline"
 )
 
-// Heading says what a scenario's finding is.
+// Heading says what a finding is.
 type Heading struct {
 	Damage   finding.Damage
 	Location finding.Location
@@ -24,6 +25,8 @@ type Heading struct {
 	Replaces string // the first line of the failure's message, if the title says it in other words
 	Advice   string // what to change; may be empty
 	IsBrief  bool   // the advice says it all, so only the artifact has the story
+
+	Story timeline.StoryOptions // how to tell its runs
 }
 
 // String is like "race: two POST /pay at once leave total too low in GET /cart".
@@ -31,7 +34,7 @@ func (h Heading) String() string { return h.Trigger.String() + ": " + artifact.V
 
 func (h Heading) harm() string { return cmp.Or(string(h.Damage), "failure") }
 
-// Finding is an entry in the summary of a scenario.
+// Finding is an entry in the summary of a test.
 type Finding struct {
 	Heading
 	Replay string // the command
@@ -74,12 +77,12 @@ func (h Heading) write(b *strings.Builder, message string) {
 	b.WriteString(textPrefix + h.String() + "\n")
 	for _, text := range []string{h.beyondTitle(message), h.beyondTitle(h.Advice)} {
 		if text != "" {
-			writeIndented(b, text)
+			WriteIndented(b, text)
 		}
 	}
 	if lines := locationLines(locationsOf(h.Location)); len(lines) > 0 {
 		b.WriteString("\n" + h.harm() + " at:\n")
-		writeIndented(b, strings.Join(lines, "\n"))
+		WriteIndented(b, strings.Join(lines, "\n"))
 	}
 }
 
@@ -126,7 +129,7 @@ func (s *Summary) writeFailures(b *strings.Builder) {
 			fmt.Fprintf(b, "\n\tfailed in %d of %d: %s (first: %s)", f.Runs, s.Runs, f.Headline, f.First)
 		}
 	}
-	if s.Sites != nil && s.Failed+s.Sites.failed > 1 && s.Scenario == nil {
+	if s.Sites != nil && s.Failed+s.Sites.failed > 1 && len(s.Lines) == 0 {
 		s.Sites.writeFailures(b)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/finding"
+	"github.com/hmdsefi/faultline/internal/runner/source"
 )
 
 // locationsOf returns the lines of a finding with their code.
@@ -18,9 +19,9 @@ func locationsOf(l finding.Location) (list []artifact.Location) {
 			}
 			continue
 		}
-		source := artifact.Source{Place: line.Place, Function: line.Function}
-		quote(&source, line.File, line.Number)
-		list = append(list, artifact.Location{Role: string(line.Role), Line: line.Number, Source: source})
+		code := artifact.Source{Place: line.Place, Function: line.Function}
+		source.Quote(&code, line.File, line.Number)
+		list = append(list, artifact.Location{Role: string(line.Role), Line: line.Number, Source: code})
 	}
 	return list
 }

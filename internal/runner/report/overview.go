@@ -9,14 +9,14 @@ import (
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/finding"
-	"github.com/hmdsefi/faultline/internal/runner/describe"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/wording"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
 // The last screen, findings.json, index.html and the summary of a CI job all show one value: the
-// overview of a scenario, which is an [artifact.Findings].
+// overview of a test, which is an [artifact.Findings].
 
 // evidence is what the overview needs of a run that has had its report.
 type evidence struct {
@@ -52,7 +52,7 @@ func circumstanceOf(trigger finding.Trigger, injector *fault.Injector) string {
 		return "during a shutdown"
 	case trigger == finding.FailedCall && len(faults) == 1:
 		place, _ := injector.Place(faults[0].ID)
-		return describe.FailedCall(faults[0].Kind, place)
+		return wording.FailedCall(faults[0].Kind, place)
 	case trigger == finding.FailedCall && len(faults) > 1:
 		return "when calls fail or are slow"
 	}
@@ -79,7 +79,7 @@ func (e *evidence) addTo(f *artifact.Finding) {
 	}
 }
 
-// overview returns all that is known of a scenario's search.
+// overview returns all that is known of a search.
 func (rep *Reporter) overview(s *Summary) *artifact.Findings {
 	all := &artifact.Findings{
 		Faultline:    rep.Version,
@@ -89,7 +89,7 @@ func (rep *Reporter) overview(s *Summary) *artifact.Findings {
 		Runs:         s.allRuns(),
 		AcceptedRuns: s.Accepted,
 		Tried:        s.tried(),
-		CallSites:    s.Sites.callSites(),
+		CallSites:    s.Sites.callSites(s.NodeNames),
 		RunsLeft:     s.runsLeft(),
 		Progress:     s.Finish,
 		Warnings:     s.alarms(),

@@ -29,9 +29,10 @@ func shopSummary() *Summary {
 		NearPins: 13,
 		Finish:   "more time finishes the search",
 		Recheck:  "faultline recheck DIR",
-		Scenario: &Scenario{
-			Pairs:  Trials{Kinds: []TrialKind{{Noun: "pairs of steps", All: 6, Begun: 4}}, Runs: 400, Left: 2},
-			Others: Trials{Kinds: []TrialKind{{Noun: "bursts", All: 8}}, Left: 8},
+		Trials: Trials{
+			Tried: []artifact.Tried{{Kind: "pairs of steps", All: 6, Begun: 4}, {Kind: "bursts", All: 8}},
+			Runs:  400,
+			Left:  10,
 		},
 		Findings: []Finding{
 			found(finding.StaleCache, "service/order.go:7", "POST /orders leaves the old stock", "PUT /orders does too"),
@@ -60,19 +61,21 @@ if a fix must wait: faultline test --accept
 func TestPassWithAcceptedFailures(t *testing.T) {
 	s := shopSummary()
 	s.Findings, s.Accepted = nil, 3
+	s.Lines = s.Account()
 	const want = "no new findings in 435 runs; 3 runs had accepted failures\n" +
 		"tried: 4 of 6 pairs of steps, 20 random seeds and 2 pins (15 runs)\nnot tried yet: "
-	if got := s.ScenarioPass(); !strings.HasPrefix(got, want) {
+	if got := s.Pass(); !strings.HasPrefix(got, want) {
 		t.Errorf("got %q, want it to begin with %q", got, want)
 	}
 }
 
 func TestOneWarningForEachCause(t *testing.T) {
 	s := shopSummary()
+	s.ExpectsRefusals = true
 	s.Ops.OK, s.Calls = 1, []callStats{{Function: "a refused step", Calls: manyCalls}}
 	s.Remarks = []run.Remark{
 		{Text: "a is stale", Cause: "%s is stale", Runs: 1},
-		{Text: "no /proc/self/cpuset", IsMissingFile: true, Runs: 1},
+		{Text: "no /proc/self/cpuset", IsNote: true, Runs: 1},
 		{Text: "a leak", Runs: 1},
 		{Text: "b is stale", Cause: "%s is stale", Runs: 1},
 		{Text: "another leak", Runs: 1},
@@ -102,32 +105,6 @@ func TestPassReplacesOnlyAnEarlierReport(t *testing.T) {
 				t.Errorf("%s has %q: %v, want %v", name, c.result.Summary, got, c.isWritten)
 			}
 		}
-	}
-}
-
-func TestExchanges(t *testing.T) {
-	var sent []artifact.Exchange
-	send := func(name, response string, times int) {
-		for range times {
-			now := artifact.Duration(len(sent))
-			e := artifact.Exchange{Name: name, IsRead: name == "read", Sent: now, Ended: now + 1}
-			e.Response.Body = response
-			sent = append(sent, e)
-		}
-	}
-	send("read", "old", 1)
-	send("step", "", 1)
-	send("read", "old", 50)
-	send("read", "new", 1)
-	send("step", "", artifact.MaxExchanges)
-	send("read", "wrong", 1)
-	evidence := run.Evidence{Exchanges: func() []artifact.Exchange { return sent }}
-	got := exchangesOf(&run.Result{System: &run.System{Evidence: evidence}})
-	if got[0].Repeats != 0 || got[2].Repeats != 49 || got[3].Response.Body != "new" {
-		t.Errorf("the reads are folded to %+v", got[:4])
-	}
-	if n := len(got); n != artifact.MaxExchanges || got[n/2].Gap != 5 || got[n-1].Response.Body != "wrong" {
-		t.Errorf("%d exchanges are left, with a gap of %d; the last is %+v", n, got[n/2].Gap, got[n-1])
 	}
 }
 

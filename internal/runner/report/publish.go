@@ -15,7 +15,7 @@ import (
 	"github.com/hmdsefi/faultline/timeline"
 )
 
-// Publish writes the findings of a scenario's search to its page and its JSON file, and shows them
+// Publish writes the findings of a search to its page and its JSON file, and shows them
 // in GitHub Actions. It also prepares the last screen for [Summary.Log].
 func (rep *Reporter) Publish(t *testing.T, s *Summary, set *env.Settings) {
 	t.Helper()
@@ -117,7 +117,7 @@ func forReview(all *artifact.Findings) (list []actions.Finding) {
 		}
 		for _, lines := range [][]string{{f.Details}, {f.Advice}, locationLines(f.Locations), f.Story, related, {f.Replay}} {
 			if text := strings.Join(lines, "\n"); text != "" {
-				writeIndented(&details, text)
+				WriteIndented(&details, text)
 				details.WriteString("\n")
 			}
 		}

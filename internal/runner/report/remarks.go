@@ -21,27 +21,19 @@ func (s *Summary) warnings() []artifact.Remark {
 func (s *Summary) Alarms() []string { return briefly(s.alarms()) }
 
 func (s *Summary) alarms() []artifact.Remark {
-	list := slices.Concat(asRemarks(s.warned), asRemarks(s.idleParts()), s.remarksByCause(false))
-	if s.Scenario != nil {
-		list = append(list, asRemarks(s.Scenario.Warnings)...)
-	}
-	return list
+	return slices.Concat(asRemarks(s.warned), asRemarks(s.idleParts()), s.remarksByCause(false), asRemarks(s.Trials.Warnings))
 }
 
 // notes returns what is worth knowing, and asks for no action.
-func (s *Summary) notes() (list []artifact.Remark) {
-	if s.Scenario != nil {
-		list = asRemarks(slices.Concat(s.Scenario.Limits, s.Sites.limits()))
-	}
-	return append(list, s.remarksByCause(true)...)
+func (s *Summary) notes() []artifact.Remark {
+	return append(asRemarks(s.Trials.Notes), s.remarksByCause(true)...)
 }
 
 // remarksByCause returns either the notes or the warnings of the runs, with one entry for each cause.
 func (s *Summary) remarksByCause(wantsNotes bool) (list []artifact.Remark) {
 	first := map[string]int{} // the index for each cause
 	for _, r := range s.Remarks {
-		// The reference runs of a scenario have shown that its steps work without a missing file.
-		if isNote := r.IsNote || r.IsMissingFile && s.Scenario != nil; isNote != wantsNotes {
+		if r.IsNote != wantsNotes {
 			continue
 		}
 		if i, isKnown := first[r.Cause]; isKnown && r.Cause != "" {
@@ -91,8 +83,8 @@ func (s *Summary) idleParts() (out []string) {
 		const text = "no client operation succeeded, so there was nothing that faults could break"
 		out = append(out, text+usualError(s.Calls...))
 	}
-	for _, c := range s.Calls { // a scenario checks its steps itself, and some are meant to be refused
-		if !c.Succeeded && c.Calls >= manyCalls && s.Ops.OK > 0 && s.Scenario == nil {
+	for _, c := range s.Calls {
+		if !c.Succeeded && c.Calls >= manyCalls && s.Ops.OK > 0 && !s.ExpectsRefusals {
 			const format = "none of the %s operations %q succeeded, so they tested nothing; check the client that calls them"
 			out = append(out, fmt.Sprintf(format, human.Grouped(c.Calls), c.Function)+usualError(c))
 		}

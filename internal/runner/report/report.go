@@ -9,6 +9,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/shrinker"
+	"github.com/hmdsefi/faultline/timeline"
 )
 
 // Reporter reports the runs of one test.
@@ -33,9 +34,7 @@ type Job struct {
 	ReplacesPin   bool              // PinFile is the pin that has led to the run
 	Passing       *shrinker.Passing // nearest run that passes, if the run is a shrunk run itself; may be nil
 	NoReplay      bool              // the recorded schedule does not reproduce the failure
-	Ordinary      bool              // it is of an ordinary test
-	Heading       *Heading          // of a scenario's finding; may be nil
-	NeedsRestart  bool              // that finding needs the clean restart of its scenario
+	Heading       *Heading          // nil unless the failure is a finding
 	Overtime      *run.Overtime     // of a check that has missed its deadline; may be nil
 }
 
@@ -50,4 +49,15 @@ func (rep *Reporter) root() string {
 		return abs
 	}
 	return rep.Artifacts
+}
+
+// storyOptions returns how to tell a run of the job beside a run that passes, which may be nil.
+func (j Job) storyOptions(p *shrinker.Passing) (o timeline.StoryOptions) {
+	if j.Heading != nil {
+		o = j.Heading.Story
+	}
+	if p != nil {
+		o.Passing, o.Without = inMemory(p.Run.System.Sim.Seed(), p.Run), p.Without
+	}
+	return o
 }

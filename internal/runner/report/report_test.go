@@ -108,7 +108,7 @@ func TestOtherValuesAreNamed(t *testing.T) {
 
 func TestMessagesStayText(t *testing.T) {
 	var b strings.Builder
-	if writeIndented(&b, "a\x1b[2J\n\tb"); b.String() != "  a\\x1b[2J\n  \tb\n" {
+	if WriteIndented(&b, "a\x1b[2J\n\tb"); b.String() != "  a\\x1b[2J\n  \tb\n" {
 		t.Errorf("%q", b.String())
 	}
 }

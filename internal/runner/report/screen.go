@@ -16,10 +16,10 @@ const (
 	titleLines     = 3   // the details and the page have the rest of a longer title
 )
 
-// LastScreen returns the summary of a scenario that is not over yet, and so has no page.
+// LastScreen returns the summary of a search that is not over yet, and so has no page.
 func (rep *Reporter) LastScreen(s *Summary) string { return lastScreen(rep.overview(s), "") }
 
-// lastScreen returns the summary of a scenario that has failed: its findings, what is left to
+// lastScreen returns the summary of a search that has failed: its findings, what is left to
 // try, and what to do next. page may be empty.
 func lastScreen(all *artifact.Findings, page string) string {
 	lines := []string{"faultline: " + all.Test + ": " + all.Summary}

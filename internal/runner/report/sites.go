@@ -13,10 +13,10 @@ import (
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
-	"github.com/hmdsefi/faultline/internal/runner/describe"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/wording"
 )
 
 // SiteCoverage keeps the books of the search of call sites.
@@ -93,7 +93,7 @@ func (r *SiteRun) Pass(outcome fault.Outcome) {
 func (r *SiteRun) Fail(name artifact.Run, x *run.Result) {
 	r.of.made++
 	r.of.failed++
-	r.state, r.name, r.cause = runFailed, name, describe.AtPlace(&r.trial.Fault, r.trial.Place)
+	r.state, r.name, r.cause = runFailed, name, wording.AtPlace(&r.trial.Fault, r.trial.Place)
 	if causes := placesOfFaults(x); len(causes) > 0 {
 		r.cause = strings.Join(causes, ", and then ")
 	}
@@ -192,8 +192,8 @@ func (c *SiteCoverage) writeLate(b *strings.Builder) {
 	fmt.Fprintf(b, "\n\tnot tried, because only the quiet phase reaches them: %s", human.List(texts, mostSites))
 }
 
-// limits says what the counts of call sites do not show. c may be nil.
-func (c *SiteCoverage) limits() []string {
+// Limits says what the counts of call sites do not show. c may be nil.
+func (c *SiteCoverage) Limits() []string {
 	if c.Runs() == 0 {
 		return nil
 	}
@@ -206,15 +206,15 @@ func (c *SiteCoverage) limits() []string {
 	return nil
 }
 
-// callSites returns the sites for the overview of a scenario. c may be nil.
-func (c *SiteCoverage) callSites() (list []artifact.CallSite) {
+// callSites returns the sites for the overview. c may be nil.
+func (c *SiteCoverage) callSites(names run.NodeNames) (list []artifact.CallSite) {
 	if c == nil {
 		return nil
 	}
 	for _, site := range c.Result().Sites {
-		site.Peer = shownNode(site.Peer)
+		site.Peer = names.Shown(site.Peer)
 		list = append(list, artifact.CallSite{
-			Node:   shownNode(site.Node),
+			Node:   names.Shown(site.Node),
 			Call:   describeSite(site),
 			Failed: site.Failed,
 			Passed: site.Passed,
@@ -223,14 +223,6 @@ func (c *SiteCoverage) callSites() (list []artifact.CallSite) {
 		})
 	}
 	return list
-}
-
-// shownNode returns what a report calls a node of a scenario. Files keep the client's stored name.
-func shownNode(name string) string {
-	if name == "customer" {
-		return "client"
-	}
-	return name
 }
 
 func describeSite(site protocol.Site) string {
@@ -267,10 +259,10 @@ func placesOfFaults(x *run.Result) (texts []string) {
 	}
 	for _, f := range x.System.Injector.Faults() {
 		if place, ok := x.System.Injector.Place(f.ID); ok {
-			if isScenario := x.System.Evidence.Exchanges != nil; isScenario && len(f.Nodes) == 1 {
-				f.Nodes, place.Peer = []string{shownNode(f.Nodes[0])}, shownNode(place.Peer)
+			if names := x.System.Words.NodeNames; len(f.Nodes) == 1 {
+				f.Nodes, place.Peer = []string{names.Shown(f.Nodes[0])}, names.Shown(place.Peer)
 			}
-			texts = append(texts, describe.AtPlace(&f, place))
+			texts = append(texts, wording.AtPlace(&f, place))
 		}
 	}
 	return texts

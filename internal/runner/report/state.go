@@ -95,7 +95,7 @@ func diskFiles(disks *simdisk.Disks) []artifact.DiskFile {
 func writeStuck(b *strings.Builder, x *run.Result, f *kernel.Failure) {
 	if _, waits := failure.SplitWaits(f); len(waits) > 0 {
 		b.WriteString("\nwhere goroutines wait:\n")
-		writeIndented(b, strings.Join(waits, "\n"))
+		WriteIndented(b, strings.Join(waits, "\n"))
 	}
 	if x.System == nil || !failure.IsOverdue(f) && f.Kind != failure.KindStartup {
 		return

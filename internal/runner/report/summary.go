@@ -16,6 +16,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
+	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
@@ -32,17 +33,21 @@ type Summary struct {
 	Longest      time.Duration // real time of a seed
 	Accepted     int           // runs that have had only accepted failures
 	Failures     finding.Tally
-	Findings     []Finding // of a scenario
+	Findings     []Finding
 	warned       []string
 	Unchecked    bool                // the test has no check
 	Unused       []string            // warnings of what the setup has and no fault uses
 	Schedules    *protocol.Schedules // what an ordinary test has covered; nil for other tests and after a failure
 	Sites        *SiteCoverage       // nil before the search of call sites
-	Scenario     *Scenario           // nil for other tests
-	Finish       string              // how to make the runs that the enumerations have left; may be empty
-	More         string              // how to run more seeds; empty if that was decided
+	Trials       Trials
+	Lines        []string // take the place of the line that counts the runs; may be empty
+	Finish       string   // how to make the runs that the enumerations have left; may be empty
+	More         string   // how to run more seeds; empty if that was decided
 
-	Review *protocol.Review // [Reporter.Publish] sets it if a scenario has findings
+	ExpectsRefusals bool // some operations are meant to fail in every run
+	NodeNames       run.NodeNames
+
+	Review *protocol.Review // [Reporter.Publish] sets it if there are findings
 
 	Unsaved  artifact.Coverage // of the runs that the coverage file does not have yet
 	NewlyMet bool              // one of these runs was the first to meet a property
@@ -137,23 +142,23 @@ func (s *Summary) Log(t *testing.T, requireSometimes bool, set *env.Settings) {
 
 // hasRun reports whether any run has had a valid setup.
 func (s *Summary) hasRun() bool {
-	return s.Runs > s.wrongSetups || s.Schedules != nil || s.Sites.Runs() > 0 || s.Scenario != nil
+	return s.Runs > s.wrongSetups || s.Schedules != nil || s.Sites.Runs() > 0 || len(s.Lines) > 0
 }
 
 func (s *Summary) hasFailed() bool { return s.Failed > 0 || len(s.Failures)+len(s.Findings) > 0 }
 
-// ScenarioPass returns the lines that say what a scenario has covered. It is empty after a failure, and for other tests.
-func (s *Summary) ScenarioPass() string {
-	if s.Scenario == nil || s.hasFailed() {
+// Pass returns the summary's own Lines. It is empty after a failure.
+func (s *Summary) Pass() string {
+	if s.hasFailed() {
 		return ""
 	}
-	return strings.Join(s.scenarioLines(), "\n")
+	return strings.Join(s.Lines, "\n")
 }
 
-// line returns a line about the whole sweep. A scenario has a few.
+// line returns a line about the whole sweep, or its own Lines.
 func (s *Summary) line() string {
-	if s.Scenario != nil {
-		return strings.Join(s.scenarioLines(), "\n\t")
+	if len(s.Lines) > 0 {
+		return strings.Join(s.Lines, "\n\t")
 	}
 	text := s.lineOfRuns()
 	if s.Accepted > 0 {
@@ -223,7 +228,7 @@ func (s *Summary) Text(details bool) string {
 	if !s.hasFailed() {
 		s.Sites.writeLate(&b)
 		unreached := s.Horizon
-		if s.Scenario != nil && s.Scenario.Runs() > 0 { // its trials let the timers fire
+		if s.Trials.Runs > 0 { // trials let the timers fire
 			unreached.Timers = nil
 		}
 		unreached.write(&b)

@@ -7,13 +7,13 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/human"
-	"github.com/hmdsefi/faultline/internal/runner/describe"
+	"github.com/hmdsefi/faultline/internal/runner/wording"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
 // DescribeFault describes a fault of the run. Of a power loss it says what the disks have lost.
 func (s *System) DescribeFault(f *fault.Fault) string {
-	text := describe.Fault(f)
+	text := wording.Fault(f)
 	info, _ := f.Kind.Info()
 	if s == nil || info.Effects&(fault.CutsPower|fault.CutsPowerAgain) == 0 {
 		return text

@@ -3,6 +3,7 @@
 package run
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"runtime"
@@ -13,7 +14,8 @@ import (
 	"github.com/hmdsefi/faultline/history"
 	"github.com/hmdsefi/faultline/internal/local"
 	"github.com/hmdsefi/faultline/internal/runner/choice"
-	"github.com/hmdsefi/faultline/internal/runner/describe"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/wording"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simdisk"
 	"github.com/hmdsefi/faultline/simgo"
@@ -30,6 +32,8 @@ type Result struct {
 	InFinalCheck  bool            // the run was abandoned in a final check, after its events
 	Next          Next            // event before which a run with a limit has stopped
 	System        *System         // what the run has left; nil if it was abandoned
+	IsFinal       bool            // every later run would have the same SetupErr
+	References    References      // zero if the executor makes no reference runs
 	Scenario      Scenario        // zero for other tests
 }
 
@@ -39,6 +43,11 @@ func (r *Result) Sim() *kernel.Sim {
 		return nil
 	}
 	return r.System.Sim
+}
+
+// IsRepeatable reports whether the run has failed in a way that replays can tell more about.
+func (r *Result) IsRepeatable() bool {
+	return r.Failure != nil && r.System != nil && r.SetupErr == nil && failure.IsRepeatable(r.Failure)
 }
 
 // Outline returns the result without its simulator, trace and disks. Keep an outline while later runs are made, because
@@ -175,12 +184,19 @@ type Words struct {
 	ProgramChoice func(kernel.Choice) string       // describes the choices of programs' schedulers; "" for others
 	ProgramOrigin func(kernel.Choice) simgo.Origin // says where such a choice was made; zero for others
 	PacerOf       func(function string) string     // see simgo.Runtime.PacerOf; nil without programs
+	NodeNames     NodeNames
 }
+
+// NodeNames has the nodes that reports call by other names than files do. It may be nil.
+type NodeNames map[string]string
+
+// Shown returns what a report calls a node.
+func (n NodeNames) Shown(node string) string { return cmp.Or(n[node], node) }
 
 // DescribeChoice describes a choice of the run, such as "message 19 from c2 to n2 is lost".
 func (s *System) DescribeChoice(c kernel.Choice) string {
 	if s == nil {
-		return describe.Choice(c, "")
+		return wording.Choice(c, "")
 	}
 	switch held := s.Statements.Held(c); {
 	case c.Point == local.HoldPoint && c.Of == local.Gather().Of:
@@ -196,15 +212,15 @@ func (s *System) DescribeChoice(c kernel.Choice) string {
 		}
 	}
 	if s.Evidence.Disks != nil {
-		c = describe.AsApplied(c, s.Evidence.Disks.Overruled(c))
+		c = wording.AsApplied(c, s.Evidence.Disks.Overruled(c))
 	}
-	return describe.Choice(c, s.httpIn(c))
+	return wording.Choice(c, s.httpIn(c))
 }
 
 // DescribeOperation describes an operation of a client.
 func (s *System) DescribeOperation(client string, c kernel.Choice) string {
 	if s == nil {
-		return describe.Operation(client, c, nil)
+		return wording.Operation(client, c, nil)
 	}
-	return describe.Operation(client, c, s.Words.Operations)
+	return wording.Operation(client, c, s.Words.Operations)
 }

@@ -1,23 +1,8 @@
 package run
 
-import (
-	"time"
-
-	"github.com/hmdsefi/faultline/kernel"
-)
-
-// Scenario is what a scenario adds to the result of a run. Workers send it as JSON.
+// Scenario is what the executor of a scenario tells its strategy and its diagnosis. The driver only passes it on.
+// Workers send it as JSON.
 type Scenario struct {
-	// SharedWork has the work of the reference runs that the run relies on, by name. The first process that needs
-	// those runs makes them, and the search pays for each name once.
-	SharedWork map[string]time.Duration
-	// Suspicions names the failures that the run had before its full wait. One confirmation of such a failure stands
-	// for all later runs of its process.
-	Suspicions []string `json:",omitempty"`
-	// StartCPU is the CPU time in which this process has prepared for its first run. Only the watchdog reads it.
-	StartCPU time.Duration `json:",omitempty"`
-	// ReferenceRace is the first data race in any reference run of this process. It may be nil.
-	ReferenceRace *kernel.Failure `json:",omitempty"`
 	// Overtakings lists some runs of a trial, beginning with this run. Only a run that opens such a list has it.
 	Overtakings []Overtaking `json:",omitempty"`
 	// Suspect is the code that the run's only fault or hold has struck, if that was in a step that the failure blames.

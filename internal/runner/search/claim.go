@@ -11,10 +11,10 @@ import (
 type Claim struct {
 	Schedules protocol.Schedules   // of an ordinary test
 	Sites     *report.SiteCoverage // nil if call sites were not searched
-	Scenario  *report.Scenario     // nil for other tests
-	Unmet     string               // why a bound that the user has asked for is not complete; may be empty
+	Trials    report.Trials
+	Unmet     string // why a bound that the user has asked for is not complete; may be empty
 
-	// These fields say what the call sites and the trials of a scenario have left. Only a scenario has a first round.
+	// These fields say what the call sites and the trials have left. Only a plan of [InRounds] has a first round.
 	FirstRound, All Remainder
 }
 

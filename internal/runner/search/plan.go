@@ -33,7 +33,8 @@ func (r *row) includes(next *Run) bool { return r.lastRound == 0 || next.Round <
 type Plan struct {
 	budget     time.Duration
 	rows       []row
-	enumerated int // the percentage of the budget that the call sites and the trials of a scenario get
+	baseSeed   uint64 // see [Plan.BaseSeed]
+	enumerated int    // the percentage of the budget that the call sites and the trials get
 
 	current        int             // row
 	granted        time.Duration   // the shares of the rows up to the current row
@@ -95,7 +96,7 @@ func (p *Plan) Next() *Run {
 
 // Learn takes the outcome of the next run.
 func (p *Plan) Learn(o *Outcome) {
-	for name, work := range o.Scenario.SharedWork {
+	for name, work := range o.References.SharedWork {
 		if !p.isPaid[name] {
 			p.isPaid[name] = true
 			o.Work += work
@@ -104,7 +105,7 @@ func (p *Plan) Learn(o *Outcome) {
 	p.row().strategy.Learn(o)
 	p.runs[p.row().strategy]++
 	p.work[p.row().strategy] += o.Work
-	if r := p.proposed; r != nil && (r.Kind == AtSites || r.Kind == Race || r.Kind == Random && r.Index == 0) {
+	if r := p.proposed; r != nil && (r.Kind == AtSites || r.Kind == Trial || r.Kind == Random && r.Index == 0) {
 		p.enumeratedWork += o.Work
 	}
 	p.Retry(o)
@@ -121,8 +122,8 @@ func (p *Plan) Retry(o *Outcome) {
 	}
 }
 
-// Drop skips all rows that propose a kind of run.
-func (p *Plan) Drop(k Kind) { p.dropped = append(p.dropped, k) }
+// Drop skips all rows that propose some kinds of run.
+func (p *Plan) Drop(kinds ...Kind) { p.dropped = append(p.dropped, kinds...) }
 
 // SkipRow passes the work of the current row on to the next row.
 func (p *Plan) SkipRow() { p.enter(p.current + 1) }
@@ -164,6 +165,9 @@ func (p *Plan) Until() time.Duration { return p.row().until }
 
 // IsAsked reports whether the user has asked for the current row's runs, whatever the budget.
 func (p *Plan) IsAsked() bool { return p.row().asked > 0 }
+
+// BaseSeed returns the seed that has shuffled the runs of the kind [Enumerated].
+func (p *Plan) BaseSeed() uint64 { return p.baseSeed }
 
 // Budget returns the work that the rows share.
 func (p *Plan) Budget() time.Duration { return p.budget }

@@ -13,7 +13,6 @@ import (
 // The default budgets.
 const (
 	SystemBudget    = 20 * time.Second // of a test that calls faultline.Run
-	scenarioBudget  = 2 * time.Minute  // of a test that calls scenario.Run
 	TestBudget      = 2 * time.Second  // of an ordinary test
 	statementBudget = 6 * time.Second  // of an ordinary test whose statements overlap
 	nearPinsBudget  = 3 * time.Second  // for the schedules near all pins of a test
@@ -45,6 +44,10 @@ type Settings struct {
 	Seeds      int                      // its length
 	FixedSeeds bool                     // all of them run, whatever the budget
 	Enumerates bool                     // this process makes the systematic runs
+
+	Sites      string // the value of FAULTLINE_SITES
+	SeedsFirst bool   // the caller wants a seed that fails
+	hasRounds  bool   // see [InRounds]
 }
 
 func (s *Settings) givenRow() row { return row{strategy: &list{length: s.Given}, asked: unlimited} }
@@ -65,58 +68,68 @@ func (s *Settings) seeds(budget time.Duration, least int) *seeds {
 	return all
 }
 
-// System has the further settings of a test that calls faultline.Run.
-type System struct {
-	Sites      string // the value of FAULTLINE_SITES
-	SeedsFirst bool   // the caller wants a seed that fails
-	Races      Races  // of a scenario; nil for other tests
+// ForSystem returns the plan of a test that calls faultline.Run. A new strategy for such tests gets its row here.
+func ForSystem(s Settings) *Plan {
+	t := newSystemTable(&s, SystemBudget, 50)
+	if s.SeedsFirst {
+		t.seeds.percent = 0
+		return t.plan(t.seeds, t.sites, t.lateSites)
+	}
+	return t.plan(t.sites, t.seeds, t.lateSites)
 }
 
-// ForSystem returns the plan of a test that calls faultline.Run or scenario.Run.
-func ForSystem(s Settings, system System) *Plan {
-	usual, percent := SystemBudget, 50 // for the enumerations
-	if system.Races != nil {
-		usual, percent = scenarioBudget, 90
-	}
-	budget := cmp.Or(s.Budget, usual)
-	least := int(min(max(budget/(usual/LeastSeeds), 1), LeastSeeds))
-	first, rest := s.seeds(budget, least).split(1)
-	sites := newSites(&s, first, system)
-	lateSites := newSites(&s, rest, system) // for a setup that gives only some seeds call sites
+// InRounds returns the plan of a system whose call sites take turns with some trials. usual is the default budget.
+func InRounds(s Settings, usual time.Duration, own Trials) *Plan {
+	s.hasRounds = true
+	t := newSystemTable(&s, usual, 90)
+	return t.plan(append(inRounds(&trials{own, s.Enumerates}, t.sites), t.seeds, t.lateSites)...)
+}
+
+// systemTable has the rows that the plans of all systems share.
+type systemTable struct {
+	budget  time.Duration
+	percent int // of the budget, for the enumerations
+
+	opening      []row // the given runs and the first seed
+	sites, seeds row
+	lateSites    row // for a setup that gives only some seeds call sites
+}
+
+func newSystemTable(s *Settings, usual time.Duration, percent int) *systemTable {
+	t := &systemTable{budget: cmp.Or(s.Budget, usual), percent: percent}
+	least := int(min(max(t.budget/(usual/LeastSeeds), 1), LeastSeeds))
+	first, rest := s.seeds(t.budget, least).split(1)
+	sites, lateSites := newSites(s, first), newSites(s, rest)
 	lateSites.earlier = sites
 
 	// The first seed checks that the test is deterministic, and shows whether it has call sites.
-	rows := []row{s.givenRow(), {strategy: first, least: 1}}
-	sitesRow := row{strategy: sites, percent: percent}
-	seedsRow := row{strategy: rest, percent: 100 - percent, least: least - 1}
+	t.opening = []row{s.givenRow(), {strategy: first, least: 1}}
+	t.sites = row{strategy: sites, percent: percent}
+	t.seeds = row{strategy: rest, percent: 100 - percent, least: least - 1}
 
-	s.editSeeds(&seedsRow)
+	s.editSeeds(&t.seeds)
 	switch {
-	case system.Sites == env.SitesAll, system.Sites == env.SitesEveryCall:
-		sitesRow.asked, sitesRow.until, seedsRow.least = unlimited, s.For, 0
+	case s.Sites == env.SitesAll, s.Sites == env.SitesEveryCall:
+		t.sites.asked, t.sites.until, t.seeds.least = unlimited, s.For, 0
 		rest.isNeedless = func() bool { return sites.coverage.Runs() > 0 || lateSites.applies() }
 	case s.For > 0:
-		sitesRow.asked, sitesRow.until, seedsRow.least = unlimited, s.For-s.For/100*time.Duration(100-percent), 0
+		t.sites.asked, t.sites.until, t.seeds.least = unlimited, s.For-s.For/100*time.Duration(100-percent), 0
 	case s.FixedSeeds:
-		sitesRow.least = s.Seeds
+		t.sites.least = s.Seeds
 	}
-	lateRow := sitesRow
-	lateRow.strategy = lateSites
-	switch {
-	case system.SeedsFirst:
-		seedsRow.percent = 0
-		rows = append(rows, seedsRow, sitesRow, lateRow)
-	case system.Races != nil:
-		rows = slices.Concat(rows, inRounds(&races{system.Races, s.Enumerates}, sitesRow), []row{seedsRow, lateRow})
-	default:
-		rows = append(rows, sitesRow, seedsRow, lateRow)
-	}
-	p := newPlan(budget, rows)
-	p.enumerated = percent
+	t.lateSites = t.sites
+	t.lateSites.strategy = lateSites
+	return t
+}
+
+// plan returns the plan in which some rows follow the opening.
+func (t *systemTable) plan(rows ...row) *Plan {
+	p := newPlan(t.budget, slices.Concat(t.opening, rows))
+	p.enumerated = t.percent
 	return p
 }
 
-// inRounds returns rows that share the limits of the call sites with the trials of a scenario. Both complete a
+// inRounds returns rows that share the limits of the call sites with some trials. Both complete a
 // round before either goes on. In each round the trials begin, and then get what the call sites have not used.
 func inRounds(trials Strategy, sites row) []row {
 	rows := []row{
@@ -182,7 +195,7 @@ func ForTest(s Settings, t Test) *Plan {
 	}
 	s.editSeeds(&rows[len(rows)-1])
 	p := newPlan(budget, rows)
-	p.spent = t.Default.Work()
+	p.spent, p.baseSeed = t.Default.Work(), s.BaseSeed
 	return p
 }
 

@@ -33,7 +33,7 @@ func TestSeedsOfASystem(t *testing.T) {
 		"pins are free":  {Settings{Seeds: DefaultSeeds, Given: 30}, SystemBudget / 50, 30 + 50},
 	} {
 		c.settings.Seed, c.settings.Enumerates = numbered, true
-		if got := count(ForSystem(c.settings, System{}), c.work); got != c.want {
+		if got := count(ForSystem(c.settings), c.work); got != c.want {
 			t.Errorf("%s: %d runs, want %d", name, got, c.want)
 		}
 	}
@@ -62,10 +62,10 @@ func TestPinsShareTheirWork(t *testing.T) {
 }
 
 func TestSharedWorkIsPaidOnce(t *testing.T) {
-	p, runs := ForSystem(Settings{Seed: numbered, Seeds: DefaultSeeds, Budget: 100 * time.Second}, System{}), 0
-	shared := run.Scenario{SharedWork: map[string]time.Duration{"model": 30 * time.Second}}
+	p, runs := ForSystem(Settings{Seed: numbered, Seeds: DefaultSeeds, Budget: 100 * time.Second}), 0
+	shared := run.References{SharedWork: map[string]time.Duration{"model": 30 * time.Second}}
 	for ; p.Next() != nil; runs++ {
-		p.Learn(&Outcome{Work: time.Second, Scenario: shared})
+		p.Learn(&Outcome{Work: time.Second, References: shared})
 	}
 	if runs != 70 {
 		t.Errorf("%d runs, want 70", runs)

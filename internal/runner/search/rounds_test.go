@@ -18,11 +18,11 @@ func (l *letters) Next(time.Duration) *Run {
 	}
 	switch {
 	case l.left[0] >= 'a':
-		return &Run{Kind: Race, Round: LaterRound}
+		return &Run{Kind: Trial, Round: LaterRound}
 	case l.left[0] >= 'A':
-		return &Run{Kind: Race, Round: FirstRound}
+		return &Run{Kind: Trial, Round: FirstRound}
 	}
-	return &Run{Kind: Race, Round: Opening}
+	return &Run{Kind: Trial, Round: Opening}
 }
 
 func (l *letters) Learn(*Outcome) {

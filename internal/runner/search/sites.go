@@ -23,7 +23,6 @@ type sites struct {
 	settings  *Settings
 	shownBy   *seeds // show whether the system has call sites
 	earlier   *sites // makes this search needless if it applies; may be nil
-	hasRounds bool   // it is the search of a scenario
 	everyCall bool   // further rounds strike the other calls of each site
 	coverage  *report.SiteCoverage
 	work      time.Duration
@@ -49,12 +48,11 @@ type siteRun struct {
 	turn  int  // how many runs of its queue strike its site before it
 }
 
-func newSites(s *Settings, shownBy *seeds, system System) *sites {
+func newSites(s *Settings, shownBy *seeds) *sites {
 	return &sites{
 		settings:  s,
 		shownBy:   shownBy,
-		hasRounds: system.Races != nil,
-		everyCall: system.Sites == env.SitesEveryCall,
+		everyCall: s.Sites == env.SitesEveryCall,
 		coverage:  new(report.SiteCoverage),
 		phases:    []run.Phase{run.WorkPhase},
 		listed:    map[run.Phase][]string{},
@@ -145,7 +143,7 @@ func (s *sites) beginRound() {
 	hasMore := false
 	for i, survey := range s.surveys {
 		trials, more := survey.Trials(s.round, nil)
-		if s.hasRounds && s.round == 0 {
+		if s.settings.hasRounds && s.round == 0 {
 			trials = survey.Ranked()
 		}
 		runs = append(runs, s.list(siteRun{at: &run.AtSites{Phase: s.phases[i]}}, trials)...)
@@ -272,7 +270,7 @@ func falseFirst(a, b bool) int {
 
 func (s *sites) Claim(c *Claim) {
 	made := s.coverage.Runs()
-	if s.hasRounds && s.applies() && !s.isSurveyed() { // go test has left the surveys out, or they fail
+	if s.settings.hasRounds && s.applies() && !s.isSurveyed() { // go test has left the surveys out, or they fail
 		c.Leave(true, 0)
 	}
 	if made == 0 {

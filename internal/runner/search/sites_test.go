@@ -57,7 +57,7 @@ func TestAnySeedCanShowCallSites(t *testing.T) {
 		"a seed left out": {[]Outcome{{IsLeftOut: true}}, 1},
 		"no seed":         {[]Outcome{{}, {}}, 0},
 	} {
-		p := ForSystem(Settings{Seed: numbered, Seeds: len(c.seeds), Enumerates: true}, System{})
+		p := ForSystem(Settings{Seed: numbered, Seeds: len(c.seeds), Enumerates: true})
 		for r := p.Next(); r != nil && r.Kind == Random; r = p.Next() {
 			p.Learn(&c.seeds[r.Index])
 		}

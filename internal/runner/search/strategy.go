@@ -1,7 +1,7 @@
 // Package search decides which runs a test makes. A [Strategy] proposes runs, and a [Plan] divides the test's budget
 // among a table of strategies. The tables are in policy.go.
 //
-// Nothing here makes a run, reports a failure or reads a clock. The driver in package sweep does that. The budget is
+// Nothing here makes a run, reports a failure or reads a clock. The driver in package driver does that. The budget is
 // counted in work, an estimate of CPU time from what the runs do, so a test has the same runs on every machine.
 package search
 
@@ -46,10 +46,10 @@ const (
 	Random                 // a seed
 	Enumerated             // choices that differ from the default schedule of an ordinary test
 	AtSites                // a seed whose only faults are at certain calls
-	Race                   // two steps of a scenario at once; the executor knows the run by its name
+	Trial                  // a run of [Trials], such as two steps at once
 )
 
-// Round is a part of a scenario's search.
+// Round is a part of a search, see [InRounds].
 type Round uint8
 
 // The rounds, in their order.
@@ -66,7 +66,7 @@ type Run struct {
 	Name  artifact.Run // of a random run, or of a run at call sites
 	Heavy bool         // the budget does not afford to repeat this random run
 
-	Round Round // of a scenario
+	Round Round // only [InRounds] reads it
 
 	// These fields are for an enumerated run.
 	Choices      []kernel.Choice
@@ -105,11 +105,12 @@ func scheduleOf(choices []kernel.Choice) *fault.Schedule {
 // Outcome is what a strategy learns of a run. Workers send it as JSON.
 type Outcome struct {
 	Failed        bool
-	IsLeftOut     bool          `json:"-"` // go test has not selected the run
-	MayBeAccepted bool          `json:"-"` // its failure need not fail the test
-	Work          time.Duration // a strategy may add work that only it knows of
-	HasSites      bool          // the system has ordinary programs, and rules for faults at their calls
-	Scenario      run.Scenario  `json:",omitzero"`
+	IsLeftOut     bool           `json:"-"` // go test has not selected the run
+	MayBeAccepted bool           `json:"-"` // its failure need not fail the test
+	Work          time.Duration  // a strategy may add work that only it knows of
+	HasSites      bool           // the system has ordinary programs, and rules for faults at their calls
+	References    run.References `json:",omitzero"`
+	Scenario      run.Scenario   `json:",omitzero"`
 
 	// These fields are for a run at call sites that has passed.
 	LastFault fault.Outcome `json:",omitempty"`
@@ -125,14 +126,16 @@ type Allocations struct{ Objects, Bytes uint64 }
 // OutcomeOf returns the outcome of a run that has ended with x.
 func OutcomeOf(r *Run, x *run.Result) *Outcome {
 	o := &Outcome{
-		Failed:   x.Failure != nil || x.SetupErr != nil,
-		Work:     x.Work(),
-		HasSites: x.System != nil && x.System.HasSites(),
-		Scenario: x.Scenario,
-		Result:   x,
+		Failed:     x.Failure != nil || x.SetupErr != nil,
+		Work:       x.Work(),
+		HasSites:   x.System != nil && x.System.HasSites(),
+		References: x.References,
+		Scenario:   x.Scenario,
+		Result:     x,
 	}
-	if isOfScenario := x.Scenario.SharedWork != nil; isOfScenario && x.Failure != nil {
-		// A replay looks for the cause. The charge is flat, because the number of replays depends on earlier findings.
+	if x.References.SharedWork != nil && x.Failure != nil {
+		// A replay looks for the cause of a difference from the references.
+		// The charge is flat, because the number of replays depends on earlier findings.
 		o.Work += x.Work()
 	}
 	if r.Kind == Random && x.System != nil { // the other kinds of run share one seed

@@ -12,9 +12,9 @@ import (
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/runner/choice"
-	"github.com/hmdsefi/faultline/internal/runner/describe"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/wording"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/timeline"
 )
@@ -37,7 +37,7 @@ type Result struct {
 func (s *Result) Reduction() string { return reduction(s.Before, s.After) }
 
 func reduction(from, to *fault.Schedule) string {
-	before, after := describe.Count(from), describe.Count(to)
+	before, after := wording.Count(from), wording.Count(to)
 	noun := "random network and disk disturbance"
 	if slices.ContainsFunc(to.Choices, choice.OfScheduler) {
 		noun = "random scheduling and I/O decision"

@@ -4,9 +4,9 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
-	"github.com/hmdsefi/faultline/internal/runner/describe"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/wording"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
 )
@@ -25,7 +25,7 @@ func Shrinkable(x *run.Result, f *kernel.Failure) bool {
 			return false
 		}
 	}
-	return x.System != nil && f.Check != failure.SetupCheck && describe.Count(x.System.Schedule()).Total() > 0
+	return x.System != nil && f.Check != failure.SetupCheck && wording.Count(x.System.Schedule()).Total() > 0
 }
 
 // NewRunner returns a Runner that runs schedules as variations of base. It calls prepare with the

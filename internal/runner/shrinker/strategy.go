@@ -7,9 +7,9 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/runner/choice"
-	"github.com/hmdsefi/faultline/internal/runner/describe"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/wording"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/shrink"
 )
@@ -47,7 +47,7 @@ type outcome struct {
 }
 
 // left counts what is left.
-func (f outcome) left() describe.Counts { return describe.Count(scheduleOf(f.before, f.entries)) }
+func (f outcome) left() wording.Counts { return wording.Count(scheduleOf(f.before, f.entries)) }
 
 // cost is what strategies minimize. Faults weigh most, because a reader has to understand them;
 // operations are mostly the load that the failure needs.
@@ -172,7 +172,7 @@ func (s *Shrinker) runStrategy(w strategy, best outcome) outcome {
 // shrinkWithFreeClients removes faults while clients run whatever operations they like, and then
 // reduces the operations that they ran.
 func (s *Shrinker) shrinkWithFreeClients(w strategy) outcome {
-	if describe.Count(s.Schedule).Operations == 0 {
+	if wording.Count(s.Schedule).Operations == 0 {
 		return outcome{complete: true}
 	}
 	entries := withoutOperations(s.Schedule)

@@ -8,8 +8,8 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/runner/choice"
-	"github.com/hmdsefi/faultline/internal/runner/describe"
 	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/wording"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -64,7 +64,7 @@ func TestFreedKeepsItsGain(t *testing.T) {
 		t.Fatal("all is lost")
 	}
 	if f.complete || f.left().Faults >= len(before.Faults) {
-		t.Errorf("of %v there are %v left, complete %v", describe.Count(before), f.left(), f.complete)
+		t.Errorf("of %v there are %v left, complete %v", wording.Count(before), f.left(), f.complete)
 	}
 }
 

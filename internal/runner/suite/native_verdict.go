@@ -7,7 +7,7 @@ import (
 
 	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
-	"github.com/hmdsefi/faultline/internal/runner/triage"
+	"github.com/hmdsefi/faultline/internal/runner/ordinary/classify"
 	"github.com/hmdsefi/faultline/internal/testpattern"
 )
 
@@ -61,10 +61,10 @@ func (c *coordinator) judgeNatively(function *node, tests []*nativeTest) {
 
 // failuresOf returns the failures among the tests of a node. It returns none if the node has only failed with a subtest
 // that has a node of its own.
-func failuresOf(own, all []*nativeTest) (failed []triage.NativeFailure) {
+func failuresOf(own, all []*nativeTest) (failed []classify.NativeFailure) {
 	for _, t := range own {
 		if t.Status == protocol.Failed {
-			failed = append(failed, triage.NativeFailure{Test: t.Name, Output: t.output})
+			failed = append(failed, classify.NativeFailure{Test: t.Name, Output: t.output})
 		}
 	}
 	explains := func(t *nativeTest) bool {
@@ -127,9 +127,9 @@ func (n *node) nativeChildren(tests []*nativeTest) []*node {
 
 // excusesNative notes the failures of a node on the real machine, and reports whether all are excused. People can accept
 // such a failure too, because the test may need an earlier test, which has only run in the simulation.
-func (c *coordinator) excusesNative(n *node, failed []triage.NativeFailure) bool {
+func (c *coordinator) excusesNative(n *node, failed []classify.NativeFailure) bool {
 	var fresh []finding.Finding
-	for _, found := range triage.Native(failed, n.search.Excuses) {
+	for _, found := range classify.Native(failed, n.search.Excuses) {
 		f := protocol.Failure{Finding: found.Finding, Test: n.name()}
 		f.Text = failed[len(failed)-1].Output
 		if len(found.By) > 0 {

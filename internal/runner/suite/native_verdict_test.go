@@ -7,7 +7,7 @@ import (
 
 	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
-	"github.com/hmdsefi/faultline/internal/runner/triage"
+	"github.com/hmdsefi/faultline/internal/runner/ordinary/classify"
 )
 
 func TestOwnFindingsKeepOtherFailures(t *testing.T) {
@@ -32,7 +32,7 @@ func TestVerdictOfTheRealMachine(t *testing.T) {
 		oldFlaw, newBug         = "a_test.go:5: an old flaw\n", "a_test.go:9: a new bug\n"
 	)
 	setAside := protocol.Outcome{Status: skipped, NotSimulated: "it starts a process"}
-	entry := triage.Native([]triage.NativeFailure{{Test: "TestA", Output: oldFlaw}}, nil)[0].Excuse()
+	entry := classify.Native([]classify.NativeFailure{{Test: "TestA", Output: oldFlaw}}, nil)[0].Excuse()
 
 	for name, c := range map[string]struct {
 		simulated protocol.Outcome

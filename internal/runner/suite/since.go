@@ -7,7 +7,7 @@ import (
 
 	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
-	"github.com/hmdsefi/faultline/internal/runner/triage"
+	"github.com/hmdsefi/faultline/internal/runner/ordinary/classify"
 	"github.com/hmdsefi/faultline/internal/testpattern"
 )
 
@@ -58,5 +58,5 @@ func (c *coordinator) wantedIn(function string) *protocol.Failure {
 
 // hasWanted reports whether a node has the failure that it was searched for.
 func (n *node) hasWanted() bool {
-	return slices.ContainsFunc(n.result.Findings, func(f finding.Finding) bool { return triage.IsWanted(n.search.Wanted, f) })
+	return slices.ContainsFunc(n.result.Findings, func(f finding.Finding) bool { return classify.IsWanted(n.search.Wanted, f) })
 }

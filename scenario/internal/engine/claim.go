@@ -20,20 +20,24 @@ func (s *strategy) Claim(c *search.Claim) {
 		return
 	}
 	s.begin()
-	c.Scenario = &report.Scenario{Limits: s.model.limits(s.impossible), Warnings: s.model.warnings()}
-	for _, k := range kinds {
-		s.countKind(c.Scenario, k)
+	c.Trials = report.Trials{Notes: s.model.limits(s.impossible), Warnings: s.model.warnings()}
+	for _, ofPairs := range []bool{true, false} {
+		for _, k := range kinds {
+			if k.isPair == ofPairs {
+				s.countKind(&c.Trials, k)
+			}
+		}
 	}
 	for _, r := range s.queue {
 		s.leave(c, r)
 	}
-	c.Scenario.Warnings = append(c.Scenario.Warnings, s.model.old.warnings(c.Scenario.Runs() > 0)...)
+	c.Trials.Warnings = append(c.Trials.Warnings, s.model.old.warnings(c.Trials.Runs > 0)...)
 }
 
 // tally counts what the search has done for one kind of run.
 type tally struct {
-	trials, runs, failed int
-	likely, others       int // the runs that those trials have listed, without their first runs
+	trials, runs   int
+	likely, others int // the runs that those trials have listed, without their first runs
 
 	firstWork time.Duration // of the first runs, with their references
 	laterWork time.Duration
@@ -41,14 +45,10 @@ type tally struct {
 }
 
 // countKind adds the trials and the runs of a kind to a claim.
-func (s *strategy) countKind(claim *report.Scenario, k *kind) {
-	count, sum := s.tallies[k], &claim.Others
-	if k.isPair || k.noun == (noun{}) {
-		sum = &claim.Pairs
-	}
+func (s *strategy) countKind(sum *report.Trials, k *kind) {
+	count := s.tallies[k]
 	sum.Runs += count.runs
-	sum.Failed += count.failed
-	trials := report.TrialKind{Noun: k.noun.many, All: count.trials, Begun: count.trials}
+	trials := artifact.Tried{Kind: k.noun.many, All: count.trials, Begun: count.trials}
 	for _, r := range s.queue {
 		if r.trial.kind != k {
 			continue
@@ -58,10 +58,10 @@ func (s *strategy) countKind(claim *report.Scenario, k *kind) {
 		}
 	}
 	if trials.All == 1 {
-		trials.Noun = k.noun.one
+		trials.Kind = k.noun.one
 	}
-	if k.isPair || trials.Noun != "" && trials.All > 0 {
-		sum.Kinds = append(sum.Kinds, trials)
+	if k.isPair || trials.Kind != "" && trials.All > 0 {
+		sum.Tried = append(sum.Tried, trials)
 	}
 }
 

@@ -49,7 +49,7 @@ func (r *runner) check(c run.Config) *run.Result {
 // addFollowUp adds the work and the new remarks of a follow-up run to a result.
 func addFollowUp(x, next *run.Result) {
 	x.System.ProgramWork += next.Work()
-	maps.Copy(x.Scenario.SharedWork, next.Scenario.SharedWork)
+	maps.Copy(x.References.SharedWork, next.References.SharedWork)
 	for _, remark := range next.System.Tally.Remarks {
 		if !slices.ContainsFunc(x.System.Tally.Remarks, func(known run.Remark) bool { return known.Text == remark.Text }) {
 			x.System.Tally.Remarks = append(x.System.Tally.Remarks, remark)
@@ -75,14 +75,14 @@ func (r *runner) checkPatiently(c run.Config) *run.Result {
 	}
 	r.suspicions = append(r.suspicions, suspected)
 	if work, isConfirmed := r.confirmed[suspected]; isConfirmed {
-		x.Scenario.SharedWork[suspected] = work
+		x.References.SharedWork[suspected] = work
 		return x
 	}
 	patient := r.checkOnce(withoutObservers(c), true)
 	switch {
 	case r.brokenPromise() == suspected:
 		r.confirmed[suspected], r.isPatient = patient.Work(), false
-		x.Scenario.SharedWork[suspected] = patient.Work()
+		x.References.SharedWork[suspected] = patient.Work()
 		return x
 	case c.Origins != nil || c.Alternatives != nil:
 		return r.checkOnce(c, true)
@@ -92,7 +92,7 @@ func (r *runner) checkPatiently(c run.Config) *run.Result {
 	return patient
 }
 
-// HasConfirmed implements [bridge.Scenario].
+// HasConfirmed implements [run.Cache].
 func (r *runner) HasConfirmed(suspicion string) bool {
 	_, isConfirmed := r.confirmed[suspicion]
 	return isConfirmed
@@ -124,7 +124,7 @@ func (r *runner) checkOnce(c run.Config, isPatient bool) *run.Result {
 		case p.missing != nil && p.upgrade != nil:
 			r.addReferencesOf(p.upgrade)
 		case r.confirmGuesses(p):
-			x.Scenario = p.result(c.Sites)
+			x.Scenario, x.References = p.result(c.Sites)
 			p.addLastRemarks(&x.System.Tally)
 			return x
 		}

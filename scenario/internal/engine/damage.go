@@ -42,7 +42,7 @@ var usualDamage = map[judge.Promise]finding.Damage{
 	judge.UpgradeGoesOn:    finding.WrongResponse,
 }
 
-// damageOf names the harm that the client has seen. Package diagnose refines it from the trace.
+// damageOf names the harm that the client has seen. Package findings refines it from the trace.
 func damageOf(f *judge.Failure) finding.Damage {
 	isRepeat := func(d kernel.Deviation) bool { return d.How == finding.Repeated }
 	switch {

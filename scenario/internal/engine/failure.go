@@ -88,13 +88,14 @@ func (s *Scenario) reworded(f *judge.Failure, nameOf func(*Step) string) *kernel
 }
 
 // result returns what the search needs to know of a run. at may be nil.
-func (p *player) result(at *run.AtSites) run.Scenario {
-	result := run.Scenario{SharedWork: sharedWork{}, HasHungUp: p.system.hasHungUp, HasSignaled: p.system.hasSignaled}
+func (p *player) result(at *run.AtSites) (run.Scenario, run.References) {
+	references := run.References{SharedWork: sharedWork{}}
+	result := run.Scenario{HasHungUp: p.system.hasHungUp, HasSignaled: p.system.hasSignaled}
 	if p.failure != nil {
 		result.OtherJobs, result.StruckLine = p.failure.OtherJobs, p.system.struckLine()
 	}
 	for _, key := range append(p.used, modelWork) {
-		maps.Copy(result.SharedWork, p.model.referenceWork[key])
+		maps.Copy(references.SharedWork, p.model.referenceWork[key])
 	}
 	// The loss of an earlier step says nothing of the code that was struck.
 	if p.failure != nil && at != nil && (at.Step == p.failure.Subject || p.failure.IsRace) {
@@ -103,7 +104,7 @@ func (p *player) result(at *run.AtSites) run.Scenario {
 			result.Suspect += p.failure.Job
 		}
 	}
-	return result
+	return result, references
 }
 
 // struckLine returns [run.Scenario.StruckLine], after the run.

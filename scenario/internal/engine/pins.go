@@ -14,7 +14,7 @@ import (
 	"github.com/hmdsefi/faultline/simgo"
 )
 
-// Near implements [bridge.Scenario]. A new step moves the later steps, so the times of a pin no longer fit. But its
+// Near implements [findings.Engine]. A new step moves the later steps, so the times of a pin no longer fit. But its
 // pair, and the name of its check, still say which steps are meant.
 func (r *runner) Near(pin *fault.Schedule) (nearby []pins.Nearby) {
 	schedules, how := r.model.atTodaysTimes(pin), "with its faults at today's times of the steps"

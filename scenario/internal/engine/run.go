@@ -11,17 +11,18 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
 	"github.com/hmdsefi/faultline/internal/cputime"
 	"github.com/hmdsefi/faultline/internal/previous"
-	"github.com/hmdsefi/faultline/internal/runner/bridge"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/search"
 	"github.com/hmdsefi/faultline/internal/runner/world"
 	"github.com/hmdsefi/faultline/internal/runner/world/draws"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/scenario/internal/findings"
 	"github.com/hmdsefi/faultline/scenario/internal/judge"
 	"github.com/hmdsefi/faultline/scenario/internal/shared"
 	"github.com/hmdsefi/faultline/scenario/internal/state"
@@ -40,7 +41,8 @@ func Run(t *testing.T, opt faultline.Options, setup func(w *faultline.World, s *
 	m := &model{settle: opt.QuietFor, leastFaults: opt.Duration - opt.QuietFor, mostEvents: cmp.Or(opt.MaxEvents/10, eventsToConfirm)}
 	m.referenceWork = map[string]sharedWork{}
 	store := shared.New(state.ValueTypes()...)
-	bridge.Run(t, opt, &runner{opt: opt, setup: setup, model: m, store: store, confirmed: sharedWork{}, progress: progressOf(t)})
+	r := &runner{opt: opt, setup: setup, model: m, store: store, confirmed: sharedWork{}, progress: progressOf(t)}
+	faultline.RunKind(t, opt, &findings.Kind{Engine: r}, r.build)
 }
 
 // shrinkBudget is the default for each finding. Most findings have only one fault to begin with.
@@ -59,7 +61,7 @@ type runner struct {
 	progress      *progress
 	releases      []*oldRelease   // of the scenario and of its pins
 	observedWork  time.Duration   // of all reference runs so far
-	referenceRace *kernel.Failure // see run.Scenario.ReferenceRace
+	referenceRace *kernel.Failure // see run.References.DataRace
 	hasLearned    bool
 	controls      controls
 	broken        *run.Result // a reference run that has hung or has a wrong setup; it stands for all later runs
@@ -73,7 +75,7 @@ type runner struct {
 	mode
 	isDone bool // the client has finished
 
-	suspicions   []string // see run.Scenario.Suspicions
+	suspicions   []string // see run.References.Suspicions
 	skipsRestart bool     // see run.Config.SkipsRestart
 }
 
@@ -98,12 +100,12 @@ const shift = 49*time.Hour + 7*time.Minute + 13*time.Second
 // shiftWithinDay is longer than nearly all runs.
 const shiftWithinDay = 3*time.Hour + 7*time.Minute + 13*time.Second
 
-// Strategy implements [bridge.Scenario].
-func (r *runner) Strategy(baseSeed uint64) search.Races {
+// Strategy implements [findings.Engine].
+func (r *runner) Strategy(baseSeed uint64) search.Trials {
 	return &strategy{model: r.model, baseSeed: baseSeed}
 }
 
-// Wrap implements [bridge.Scenario].
+// Wrap implements [findings.Engine].
 func (r *runner) Wrap(execute run.Executor) run.Executor {
 	r.execute = execute
 	return func(c run.Config, deadline time.Time) *run.Result {
@@ -112,8 +114,8 @@ func (r *runner) Wrap(execute run.Executor) run.Executor {
 		x := r.dispatch(c)
 		r.model.nameTrial(x)
 		r.offerStalls(x)
-		x.Scenario.StartCPU, x.Scenario.ReferenceRace = startCPU, r.referenceRace
-		x.Scenario.Suspicions = r.suspicions
+		x.References.StartCPU, x.References.DataRace = startCPU, r.referenceRace
+		x.References.Suspicions = r.suspicions
 		return x
 	}
 }
@@ -176,8 +178,8 @@ func (r *runner) checkTrial(c run.Config, name string) *run.Result {
 		c.Replay, c.Sites.Suspect = serial.schedule, ""
 		x = check(r, c)
 	}
-	if listed != nil && x.Scenario.SharedWork != nil {
-		maps.Copy(x.Scenario.SharedWork, listed.work)
+	if listed != nil && x.References.SharedWork != nil {
+		maps.Copy(x.References.SharedWork, listed.work)
 		x.Scenario.Overtakings = listed.overtakings
 	}
 	return x
@@ -199,8 +201,8 @@ func (r *runner) run(c run.Config) *run.Result {
 	r.skipsRestart = c.SkipsRestart
 	x := r.execute(c, r.deadline)
 	r.addWork(c, x)
-	if x.System != nil && r.player != nil {
-		x.System.Evidence.Exchanges = r.player.exchanges
+	if p := r.player; x.System != nil && p != nil {
+		x.System.Evidence.Exchanges = func() []artifact.Exchange { return findings.Exchanges(p.exchanges()) }
 	}
 	return x
 }
@@ -255,9 +257,9 @@ func describeFailure(x *run.Result) string {
 	return ""
 }
 
-// Setup implements [bridge.Scenario].
-func (r *runner) Setup(public any, parts *world.World) {
-	m, w := r.model, public.(*faultline.World)
+// build fills the world of one run.
+func (r *runner) build(w *faultline.World, parts *world.World) {
+	m := r.model
 	c := &player{client: &client{Scenario: new(Scenario), model: m, system: &system{World: parts}}}
 	play := r.prepare(c)
 	r.setup(w, c.Scenario)

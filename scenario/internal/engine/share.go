@@ -7,7 +7,7 @@ import (
 	"github.com/hmdsefi/faultline/scenario/internal/shared"
 )
 
-// Share implements [bridge.Scenario].
+// Share implements [run.Cache].
 func (r *runner) Share(dir string) { r.store.Share(dir) }
 
 // observation is the result of some reference runs, with their work.

@@ -83,7 +83,7 @@ func (s *strategy) Ahead(n int) *search.Run {
 
 func runNamed(phase run.Phase) *search.Run {
 	at := &run.AtSites{Phase: phase}
-	return &search.Run{Kind: search.Race, Name: artifact.Run{Seed: variation{}.seed(), Sites: at.Name()}, Sites: at}
+	return &search.Run{Kind: search.Trial, Name: artifact.Run{Seed: variation{}.seed(), Sites: at.Name()}, Sites: at}
 }
 
 func (s *strategy) begin() {
@@ -184,7 +184,6 @@ func (s *strategy) Learn(o *search.Outcome) {
 	if !o.Failed {
 		return
 	}
-	count.failed++
 	if o.MayBeAccepted { // the test may still pass, so it must make all runs
 		return
 	}

@@ -6,7 +6,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/run"
 )
 
-// sharedWork is the work of some reference runs, see run.Scenario.SharedWork.
+// sharedWork is the work of some reference runs, see run.References.SharedWork.
 type sharedWork map[string]time.Duration
 
 // modelWork names the work of the runs that learn the model.

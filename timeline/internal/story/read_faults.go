@@ -91,33 +91,22 @@ func (rd *faultReader) readFault(r *kernel.Record) {
 	}
 }
 
-// faultText describes a fault, such as "power loss on n1, n2 for 1ms".
+// faultText describes the fault of a record, with rounded times.
 func faultText(r *kernel.Record) string {
-	kind := fault.Kind(phrase.Attr(r, "kind"))
-	text := kind.Text()
-	nodes, peers := strings.Fields(phrase.Attr(r, "nodes")), strings.Fields(phrase.Attr(r, "peers"))
-	if kind == fault.OneWay && len(nodes) > 0 {
-		text, nodes, peers = phrase.Direction(nodes, peers), nil, nil
+	f := fault.Fault{
+		Kind:    fault.Kind(phrase.Attr(r, "kind")),
+		Nodes:   strings.Fields(phrase.Attr(r, "nodes")),
+		Peers:   strings.Fields(phrase.Attr(r, "peers")),
+		For:     rounded(time.Duration(phrase.Number(r, "for"))),
+		Amount:  rounded(time.Duration(phrase.Number(r, "amount"))),
+		Grace:   time.Duration(phrase.Number(r, "grace")),
+		Rate:    int64(phrase.Number(r, "rate")),
+		Count:   int64(phrase.Number(r, "count")),
+		Profile: phrase.Attr(r, "profile"),
+		Message: phrase.Attr(r, "message"),
+		File:    phrase.Attr(r, "file"),
 	}
-	if len(nodes) > 0 {
-		text += " on " + strings.Join(nodes, ", ")
-	}
-	if len(peers) > 0 {
-		text += " from " + strings.Join(peers, ", ")
-	}
-	if lasts := phrase.Number(r, "for"); lasts > 0 {
-		text += " for " + rounded(time.Duration(lasts)).String()
-	}
-	// A disk can overrule a crash profile, so the story tells what was lost in its place.
-	if info, _ := kind.Info(); phrase.Attr(r, "profile") != "" && info.Effects&(fault.CutsPower|fault.CutsPowerAgain) == 0 {
-		text += " (" + kind.ProfileText(phrase.Attr(r, "profile")) + ")"
-	}
-	f := fault.Fault{Kind: kind, Rate: int64(phrase.Number(r, "rate")), Count: int64(phrase.Number(r, "count")),
-		Amount: rounded(time.Duration(phrase.Number(r, "amount"))), Grace: time.Duration(phrase.Number(r, "grace")), Message: phrase.Attr(r, "message")}
-	if strength := f.Strength(); strength != "" && kind != fault.OneWay { // its peers are named
-		text += ", " + strength
-	}
-	return text + phrase.Suffix(r, "file", " in ")
+	return f.Text()
 }
 
 // consequences says which effects of a fault can be behind a record, and how to count such records. A

@@ -1,0 +1,68 @@
+package accept
+
+import (
+	"slices"
+
+	"github.com/hmdsefi/faultline/internal/finding"
+	"github.com/hmdsefi/faultline/internal/runner/report"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// An entry of this form names the cause of a failure, see [finding.Cause].
+
+// Add accepts a new cause if --accept is at work, and reports whether it is.
+func (a *Ledger) Add(d report.Diagnosis, f *kernel.Failure) bool {
+	if a.accepting {
+		d.Schedule = nil // it can be large
+		a.examples = append(a.examples, example{d, f})
+	}
+	return a.accepting
+}
+
+// Covers reports whether an entry covers a cause. That entry then also covers the same fields in other
+// steps that fail in the same code.
+func (a *Ledger) Covers(c finding.Cause) bool {
+	for _, e := range a.entries {
+		if e.cause != nil && e.cause.Covers(c) {
+			e.isBroad = e.isBroad || e.cause.IsBroadFor(c)
+			*e.cause, e.isMet = e.cause.With(c), true
+			return true
+		}
+	}
+	return false
+}
+
+// Learn lets the entries meet some failures in any order, because one can teach the step or the code of another.
+func (a *Ledger) Learn(causes []finding.Cause) {
+	if left := slices.DeleteFunc(slices.Clone(causes), a.Covers); len(left) < len(causes) {
+		a.Learn(left)
+	}
+}
+
+// MayCover reports whether an entry would cover a failure after it has met the same code in one of its own steps.
+func (a *Ledger) MayCover(c finding.Cause) bool {
+	return slices.ContainsFunc(a.entries, func(e *entry) bool {
+		if e.cause == nil {
+			return false
+		}
+		informed := *e.cause
+		informed.Code, informed.Steps = c.Code, c.Steps
+		return informed.Covers(c)
+	})
+}
+
+// Fields returns the fields of the accepted causes that explain a part of a failure.
+func (a *Ledger) Fields(c finding.Cause) (fields []string) {
+	for _, e := range a.entries {
+		if known := e.cause; known != nil && known.IsOfFields() && known.Explains(c) {
+			fields, e.isMet = append(fields, known.Allowed(c)...), true
+			e.isBroad = e.isBroad || known.IsBroadFor(c)
+		}
+	}
+	for _, e := range a.examples {
+		if known := e.Cause; known.IsOfFields() && known.Explains(c) {
+			fields = append(fields, known.Allowed(c)...)
+		}
+	}
+	return fields
+}

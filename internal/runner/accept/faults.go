@@ -1,0 +1,111 @@
+package accept
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/hmdsefi/faultline/internal/finding"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/neededfaults"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/variant"
+)
+
+// An entry of this form names a failure together with the faults that it needs, see [finding.RunEntry].
+
+// Terms says what such entries mean for one failure. They are zero unless entries name that failure by its cause today.
+type Terms struct {
+	IsOutdated bool // --accept adds no such entry
+	IsBroad    bool // such an entry would cover another kind of harm too
+
+	// Fitting returns a test for the signatures that cover a recorded run, whichever faults it needs. It may be nil.
+	Fitting func(words finding.RunEntry, full *run.Result) func(signature string) bool
+}
+
+// CoverByFaults tries the entries that name faults and their places. The runs behind such an entry lack those faults, or
+// have them at other calls.
+func (a *Ledger) CoverByFaults(try variant.Try, f *Failed, terms Terms) Cover {
+	if !f.Result.IsRepeatable() {
+		return Cover{}
+	}
+	adds := a.accepting && !terms.IsOutdated
+	words := finding.RunEntry{Failure: failure.EntryText(a.test, f.Result.Failure)}
+	needsHarms := adds || a.find(words.MaySuffer) != nil
+	if !needsHarms && a.find(words.MayFit) == nil {
+		return Cover{}
+	}
+	full := f.Record(try)
+	if full == nil {
+		return Cover{}
+	}
+	if terms.Fitting != nil && a.meetsBroadly(terms.Fitting(words, full)) {
+		return Cover{IsAccepted: true}
+	}
+	cause := neededfaults.Find(func(c run.Config) *run.Result {
+		c.Excused = f.Config.Excused
+		return try(c)
+	}, a.test, full)
+	if needsHarms {
+		cause.FindHarms()
+	}
+	isExact := func(signature string) bool { return signature == cause.Signature() }
+	switch e := cmp.Or(a.find(isExact), a.find(cause.Fits)); {
+	case e != nil:
+		e.isMet, e.isBroad = true, e.isBroad || terms.IsBroad
+	case a.find(words.MaySuffer) != nil && a.meetsHarms(&cause):
+	case !adds:
+		return Cover{Needs: cause.Needs()}
+	default:
+		a.newRuns = append(a.newRuns, cause.RunEntry)
+	}
+	return Cover{IsAccepted: true, Behind: f.behind(cause, full)}
+}
+
+// behind returns the runs that lack the faults of a cause, or have them at other calls.
+func (f *Failed) behind(cause neededfaults.Cause, full *run.Result) (runs []run.Config) {
+	if rest := cause.RemovedFrom(full.System.Schedule()); rest != nil {
+		runs = append(runs, f.Replaying(rest, f.Config.Level))
+	}
+	if !f.hasGaps[cause.Signature()] {
+		f.hasGaps[cause.Signature()] = true
+		for _, gap := range cause.Gaps {
+			runs = append(runs, f.Replaying(gap, f.Config.Level))
+		}
+	}
+	return runs
+}
+
+// meetsBroadly reports whether some entries fit, and marks them as broad.
+func (a *Ledger) meetsBroadly(fits func(signature string) bool) (isMet bool) {
+	for _, e := range a.entries {
+		if fits(e.signature) {
+			e.isMet, e.isBroad, isMet = true, true, true
+		}
+	}
+	return isMet
+}
+
+// meetsHarms reports whether the entries that name harms cover a failure, and marks them.
+func (a *Ledger) meetsHarms(failed *neededfaults.Cause) bool {
+	var signatures []string
+	for _, e := range a.entries {
+		signatures = append(signatures, e.signature)
+	}
+	if failed.Suffers(signatures) == nil {
+		failed.DelayCrashes()
+	}
+	met := failed.Suffers(signatures)
+	for _, e := range a.entries {
+		e.isMet = e.isMet || slices.Contains(met, e.signature)
+	}
+	return met != nil
+}
+
+func (a *Ledger) find(fits func(signature string) bool) *entry {
+	for _, e := range a.entries {
+		if e.cause == nil && fits(e.signature) {
+			return e
+		}
+	}
+	return nil
+}

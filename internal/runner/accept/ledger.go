@@ -1,0 +1,120 @@
+// Package accept knows which failures of a system faultline.accepted covers, and looks behind them for other failures.
+// Ordinary tests have entries of another form, which package classify knows.
+package accept
+
+import (
+	"slices"
+	"strconv"
+
+	"github.com/hmdsefi/faultline/internal/accepted"
+	"github.com/hmdsefi/faultline/internal/finding"
+	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/runner/gotest"
+	"github.com/hmdsefi/faultline/internal/runner/report"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// Ledger has the accepted failures of one test. Only the test's own process needs them, because it repeats each run that
+// has failed in a worker. The zero value accepts nothing.
+type Ledger struct {
+	test      string
+	accepting bool // new causes are recorded, and do not fail the test
+
+	entries  []*entry
+	newRuns  []finding.RunEntry // are to be added with the faults that they need
+	examples []example          // are to be added with their causes
+}
+
+// example is a failure that --accept has met.
+type example struct {
+	report.Diagnosis
+	failure *kernel.Failure
+}
+
+// entry is a line of the file.
+type entry struct {
+	signature string
+	line      int
+	cause     *finding.Cause // nil for a finding.RunEntry; it learns the code of the failures that it covers
+	isMet     bool
+	isBroad   bool // it has covered a failure, and would cover another kind of harm too
+}
+
+// Read reads the entries of a test.
+func Read(test gotest.Test) (*Ledger, error) {
+	a := &Ledger{test: test.Name, accepting: protocol.SweepsAccept()}
+	module, _ := gotest.Directories()
+	file, err := accepted.Read(module)
+	for i, e := range file.Entries {
+		if e.Class != finding.OfRun || e.Package != test.Package || finding.FailedTest(e.Signature) != test.Name {
+			continue
+		}
+		own := &entry{signature: e.Signature, line: file.Lines[i]}
+		if finding.IsCause(e.Signature) {
+			cause, _ := finding.ParseCause(e.Signature) // accepted.Read has checked it
+			own.cause = &cause
+		}
+		a.entries = append(a.entries, own)
+	}
+	return a, err
+}
+
+// IsEmpty reports whether no failure can be accepted.
+func (a *Ledger) IsEmpty() bool { return len(a.entries) == 0 && !a.accepting }
+
+// Met returns the signatures of the entries that have covered a failure.
+func (a *Ledger) Met() (signatures []string) {
+	for _, e := range a.entries {
+		if e.isMet {
+			signatures = append(signatures, e.signature)
+		}
+	}
+	return signatures
+}
+
+// BroadLines returns the line numbers of the entries that have covered a failure, and that do not say
+// which harm they accept.
+func (a *Ledger) BroadLines() (lines []string) {
+	for _, e := range a.entries {
+		if e.isBroad {
+			lines = append(lines, strconv.Itoa(e.line))
+		}
+	}
+	return lines
+}
+
+// New returns the signatures that --accept must add. It also returns a headline for each signature that names a cause.
+// The other signatures quote their failures.
+func (a *Ledger) New() (signatures []string, headlines map[string]string) {
+	signatures, headlines = finding.RunEntries(a.newRuns, a.Met()), map[string]string{}
+	var causes []finding.Cause
+	for _, e := range a.examples {
+		causes = append(causes, e.Cause)
+	}
+	for _, c := range finding.Entries(causes) {
+		signatures = append(signatures, c.Signature(a.test))
+		fits := func(e example) bool { return e.Cause.Trigger == c.Trigger && c.Covers(e.Cause) }
+		if i := slices.IndexFunc(a.examples, fits); i >= 0 {
+			headlines[c.Signature(a.test)] = a.examples[i].headline()
+		}
+	}
+	return signatures, headlines
+}
+
+func (e example) headline() string {
+	h := e.Heading(e.failure)
+	what := string(h.Damage)
+	if place := h.Location.At.Place; place != "" {
+		what += " at " + place
+	}
+	return what + ": " + h.Title
+}
+
+// Including returns entries that also cover some causes, and that accept nothing new.
+func (a *Ledger) Including(causes []finding.Cause) *Ledger {
+	wider := &Ledger{test: a.test, entries: slices.Clone(a.entries)}
+	for _, c := range causes {
+		wider.entries = append(wider.entries, &entry{signature: c.Signature(a.test), cause: &c})
+	}
+	return wider
+}

@@ -1,0 +1,229 @@
+package driver
+
+import (
+	"cmp"
+	"math"
+	"reflect"
+	"slices"
+
+	"github.com/hmdsefi/faultline/internal/finding"
+	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/runner/accept"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/postmortem"
+	"github.com/hmdsefi/faultline/internal/runner/report"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// findings collects the failures that have a diagnosis, and groups them by their causes. Only after the search is it
+// known which failure of a group has the mildest trigger, see [Policy.Postpones].
+type findings struct {
+	*State
+	runner    *runner
+	explainer *postmortem.Explainer
+
+	all          []*sighting
+	isSearchOver bool
+
+	interim     interim
+	hasNews     bool // it lacks a sighting
+	unannounced []*sighting
+}
+
+// sighting is a failure with one cause, and the run that tells it best.
+type sighting struct {
+	report.Diagnosis
+	job       job
+	recipe    run.Config
+	failure   *kernel.Failure
+	harshest  finding.Trigger // of the faults in its run, which may not need them all
+	symptoms  string          // of its own run
+	runs      int
+	isTold    bool
+	isPending bool // an entry may yet come to cover it, so nobody has heard of it
+
+	text string      // its report; a draft until it is told, or empty
+	seed *run.Result // the run of a pending seed, which has not been counted yet
+}
+
+// symptoms returns [report.Diagnosis.Symptoms]. It is empty for a seed, whose many faults can have many causes.
+func (j job) symptoms(glance *report.Diagnosis) string {
+	if !j.ofSites {
+		return ""
+	}
+	return glance.Symptoms
+}
+
+// recall returns the verdict on a run whose replays could show nothing new, or nil.
+func (f *findings) recall(a *attempt, glance *report.Diagnosis) *accept.Verdict {
+	if !f.policy.Accepted.IsEmpty() {
+		return nil
+	}
+	symptoms := a.job.symptoms(glance)
+	for _, known := range f.all {
+		mayLocateBetter := a.job.ofSites && !known.job.ofSites && known.Cause.Trigger != finding.NoFault
+		if symptoms != "" && known.symptoms == symptoms || known.Cause.Settles(glance.Cause) && !mayLocateBetter {
+			failed := &accept.Failed{Config: a.recipe, Result: a.run, Diagnosis: new(known.Diagnosis)}
+			return &accept.Verdict{New: failed}
+		}
+	}
+	return nil
+}
+
+// add counts some runs with a failure that is not accepted. isTold says that the caller reports it now.
+// It returns nil if the failure is no finding.
+func (f *findings) add(a *attempt, runs int, isTold bool) *sighting {
+	glance := f.kind.Glance(a.run)
+	if glance == nil {
+		return nil
+	}
+	s := &sighting{job: a.job, recipe: a.recipe, failure: a.run.Failure, runs: runs, isTold: isTold}
+	s.Diagnosis, s.symptoms = *glance, a.job.symptoms(glance)
+	s.harshest = s.Cause.Trigger
+	if a.sifted != nil && a.sifted.New != nil && a.sifted.New.Diagnosis != nil {
+		s.Diagnosis = *a.sifted.New.Diagnosis
+	}
+	s.isPending = !isTold && !f.isSearchOver && f.policy.Accepted.MayCover(s.Cause)
+	if s.isPending && !a.job.ofSites {
+		s.seed = a.run
+	}
+	for _, known := range f.all {
+		if known.standsFor(s) {
+			known.runs += runs
+			return s
+		}
+	}
+	isAnnounced := func(known *sighting) bool { return !known.isPending && known.Cause.Joins(s.Cause) }
+	if !s.isPending && !isTold && !protocol.SweepsReport() && !slices.ContainsFunc(f.all, isAnnounced) {
+		f.unannounced = append(f.unannounced, s)
+	}
+	f.all, f.hasNews = append(f.all, s), f.hasNews || !s.isPending
+	if isTold { // shrinking comes next, and can take long
+		f.interim.groups = f.groups()
+		f.publish()
+	}
+	return s
+}
+
+// addTold counts a failure that the caller reports now, and gives its job the heading of its finding.
+func (f *findings) addTold(a *attempt) {
+	if s := f.add(a, 1, true); s != nil {
+		a.job.heading = s.heading()
+	}
+}
+
+// standsFor reports whether another sighting adds only to the number of runs.
+func (s *sighting) standsFor(other *sighting) bool {
+	if s.seed != nil || other.seed != nil || s.isPending != other.isPending {
+		return false
+	}
+	return s.rank() <= other.rank() && failure.Same(s.failure, other.failure) && reflect.DeepEqual(s.Cause, other.Cause)
+}
+
+// rank orders the runs that could tell a finding. A run at a call site has fewer faults than a seed.
+func (s *sighting) rank() int {
+	switch {
+	case s.isTold:
+		return 0
+	case !s.job.ofSites || s.job.replay != nil || s.harshest >= finding.Kill && s.harshest > s.Cause.Trigger:
+		return math.MaxInt
+	case s.job.sites.Phase == run.WorkPhase: // the steps come in order
+		return 1 + len(s.job.sites.Faults)
+	}
+	return 2 + len(s.job.sites.Faults)
+}
+
+// heading returns what the report says of the cause.
+func (s *sighting) heading() *report.Heading { return s.Heading(s.failure) }
+
+// headedJob returns the job of a sighting, for its report.
+func (s *sighting) headedJob() job {
+	j := s.job
+	j.heading = s.heading()
+	return j
+}
+
+// groups returns the findings in their order. The first sighting of each tells it.
+func (f *findings) groups() [][]*sighting {
+	sure := slices.DeleteFunc(slices.Clone(f.all), func(s *sighting) bool { return s.isPending })
+	slices.SortStableFunc(sure, func(a, b *sighting) int { return cmp.Compare(a.rank(), b.rank()) })
+	groups := finding.GroupCauses(sure, func(s *sighting) finding.Cause { return s.Cause })
+	for _, group := range groups {
+		if i := slices.IndexFunc(group, func(s *sighting) bool { return s.Location.At.Place != "" }); i > 0 {
+			group[0].Location = group[i].Location
+		}
+	}
+	return groups
+}
+
+// list returns the findings as a summary has them.
+func (f *findings) list(groups [][]*sighting) (list []report.Finding) {
+	for _, group := range groups {
+		listed := report.Finding{Heading: *group[0].heading(), Replay: f.replayCommand(group[0].job)}
+		for _, s := range group {
+			listed.Members = f.addMember(listed.Members, s)
+		}
+		list = append(list, listed)
+	}
+	return list
+}
+
+// addMember counts a sighting among the members of its finding.
+func (f *findings) addMember(members []report.Member, s *sighting) []report.Member {
+	h := s.heading()
+	for i, m := range members {
+		if m.Title == h.Title && m.Damage == h.Damage {
+			members[i].Runs += s.runs
+			return members
+		}
+	}
+	member := report.Member{Heading: *h, Subtest: s.job.name, Replay: f.replayCommand(s.job), Runs: s.runs}
+	return append(members, member)
+}
+
+// tellAll reports each finding once, and adds it to the summary. A finding gets no subtest, because a rerun
+// of that subtest would leave out the search, and pass.
+func (f *findings) tellAll() {
+	f.T.Helper()
+	f.interim.groups = f.groups()
+	f.saveForRecheck(f.interim.groups)
+	f.Summary.Findings = f.list(f.interim.groups)
+	for i, group := range f.interim.groups {
+		if first := group[0]; !first.isTold {
+			f.publish()
+			f.explain(first)
+			f.T.Error(f.Summary.Findings[i].Text(i+1, f.textOf(first)))
+			f.Reporter.ShowPanics(f.T)
+		} else if f.Env.OwnSeeds() {
+			f.T.Log(f.Summary.Findings[i].Text(i+1, ""))
+		}
+	}
+}
+
+// explain repeats and shrinks the run of a finding, if there is time for that.
+func (f *findings) explain(s *sighting) {
+	f.T.Helper()
+	if !f.canRun() {
+		return
+	}
+	s.recipe.Silent = true
+	x := f.runner.execute(f.T, s.recipe)
+	if x.Failure == nil || f.runner.leakedGoroutine {
+		return
+	}
+	c := f.runner.caseOf(f.T, s.headedJob(), s.recipe)
+	if full := postmortem.Record(c.Runner, s.recipe, x); !f.runner.leakedGoroutine {
+		s.text = f.kind.Explain(f.explainer, c, full, x.Failure).Text
+	}
+}
+
+func (f *findings) canRun() bool { return f.runner.reasonToStop() == "" && !f.runner.outOfTime() }
+
+// textOf returns the best report that a sighting has so far.
+func (f *findings) textOf(s *sighting) string {
+	if s.text != "" {
+		return s.text
+	}
+	return report.PlainFailureText(f.describe(s.headedJob()), s.failure, new(report.Saved))
+}

@@ -1,0 +1,79 @@
+package driver
+
+import (
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/runner/accept"
+	"github.com/hmdsefi/faultline/internal/runner/pins"
+	"github.com/hmdsefi/faultline/internal/runner/postmortem"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/search"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// Kind is what differs between the kinds of test. Package system has the kind of faultline.Run, package ordinary the
+// kind of ordinary tests, and the module scenario has a third.
+type Kind interface {
+	// Prepare comes first. It may adapt the options of the sweep, and it may keep the sweep for the other methods.
+	Prepare(*Sweep) (Policy, error)
+	// Plan says which runs to make.
+	Plan(search.Settings) *Search
+	// Near returns the runs that a recorded failure may have become after an edit.
+	Near(pins.Recorded) []pins.Nearby
+	// Diagnoser finds the cause and the location of a failure.
+	accept.Diagnoser
+	// Explain returns the report of a failure. full is its run with a full trace.
+	Explain(ex *postmortem.Explainer, c postmortem.Case, full *run.Result, f *kernel.Failure) Report
+	// Summarize comes last. It completes the summary of the sweep, and prints it.
+	Summarize(Ending)
+}
+
+// Policy says how the driver spends the runs of a test. The zero value runs the seeds, and tells each failure at once.
+type Policy struct {
+	Enumerates     bool // the test gets systematic runs beside its seeds
+	OnlyEnumerates bool // FAULTLINE_SEED stands for those runs, and not for a seed
+	FillsBudget    bool // only the budget ends the default seeds, however many they are
+	IsFurtherSweep bool // the test has had a sweep before
+
+	Shares          int       // how many tests share the processors; 0 means 1
+	NeedsOneProcess bool      // workers would judge runs differently
+	References      run.Cache // is shared with the workers; may be nil
+
+	Accepted *accept.Ledger // may be nil
+	// IsKnown reports whether the test tolerates that two runs differ. It may be nil.
+	IsKnown func(*run.Result) bool
+	// GivesUpSlowSeeds ends the sweep without a failure if a watchdog stops a seed.
+	GivesUpSlowSeeds bool
+	// Postpones tells the findings after the search, when the mildest run of each is known.
+	Postpones bool
+	// HasShortSchedules says that a failure needs few runs to shrink. So shrinking is patient, and starts no workers.
+	HasShortSchedules bool
+	// NoRecheck says why faultline recheck can prove no fix. It is empty if it can.
+	NoRecheck string
+}
+
+// Search is a plan, with what the driver needs to carry it out in real time.
+type Search struct {
+	Plan     *search.Plan
+	Watchdog *Watchdog // may be nil
+	Progress Progress  // is shown only with a watchdog
+
+	// IsResumed says that after a failure the next sweep goes on with this search, and knows that failure.
+	// So that sweep repeats the run, to see what the failure has hidden.
+	IsResumed  bool
+	lastFailed *fault.Schedule // the enumerated schedule that has ended the previous sweep; may be nil
+}
+
+// Report is what a failure prints.
+type Report struct {
+	Text      string
+	IsWarning bool // the failure does not fail the test
+}
+
+// Ending says how a search has ended.
+type Ending struct {
+	Claim      *search.Claim
+	HasFailed  bool // a run has failed the test
+	IsLate     bool // the deadline has ended the search
+	IsWhole    bool // this process has had the list of seeds from its start
+	Enumerates bool // this process has had the systematic runs
+}

@@ -1,0 +1,243 @@
+package driver
+
+import (
+	"runtime"
+	"testing"
+	"time"
+
+	"github.com/hmdsefi/faultline/internal/cputime"
+	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/runner/accept"
+	"github.com/hmdsefi/faultline/internal/runner/env"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/search"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// loop makes the runs that a plan proposes. It is the only part of a search that sees real time.
+// Call next, attempt and learn in turn.
+type loop struct {
+	*State
+	sweep  *Sweep
+	runner *runner
+
+	plan      *search.Plan
+	given     []job       // what the plan's given runs stand for
+	isOver    bool        // a failure has ended it
+	tentative *run.Result // the latest tentative failure
+	pace      pace
+	shown     time.Time // when progress was last shown
+}
+
+// attempt is a job that has run.
+type attempt struct {
+	job     job
+	recipe  run.Config
+	run     *run.Result // nil if a worker has seen it pass
+	verdict *verdict    // of a worker; nil without one
+	outcome *search.Outcome
+	took    time.Duration
+	sifted  *accept.Verdict // nil until accepted failures were looked for
+}
+
+// passed reports whether the job has passed, so that there is nothing to report.
+func (a *attempt) passed() bool {
+	return a.run == nil || a.run.SetupErr == nil && a.run.Failure == nil && !a.disputed()
+}
+
+// disputed reports whether it passed here and failed in a worker.
+func (a *attempt) disputed() bool {
+	return a.verdict != nil && a.verdict.Failure != "" && !a.verdict.Timeout && a.run.Failure == nil
+}
+
+// next returns the next run, or nil if the search ends. It returns the same run until the plan has learned of it.
+func (l *loop) next() *search.Run {
+	l.T.Helper()
+	if l.isOver || !l.sweep.CanRepeat() || l.sweep.unavailable != nil {
+		return nil
+	}
+	r := l.plan.Next()
+	for r != nil && l.cutsRow(r) {
+		r = l.plan.Next()
+	}
+	if r == nil || l.isLate(r) {
+		return nil
+	}
+	return r
+}
+
+// cutsRow ends the plan's current row if its time is over, and reports whether that has canceled a run.
+func (l *loop) cutsRow(r *search.Run) bool {
+	if until := l.plan.Until(); until > 0 && time.Since(l.sweep.start) >= until {
+		return l.plan.Cut()
+	}
+	return l.isWatched(r) && l.search.Watchdog.cuts(l.plan)
+}
+
+// isWatched reports whether the watchdog counts a run. It never ends runs that the user has asked for.
+func (l *loop) isWatched(r *search.Run) bool {
+	return r.Kind != search.Given && l.search.Watchdog != nil && !l.plan.IsAsked()
+}
+
+// isLate fails the test if a run may not end before the deadline, because an unfinished search is no pass.
+func (l *loop) isLate(r *search.Run) bool {
+	l.T.Helper()
+	l.sweep.late = l.runner.outOfTime()
+	if l.sweep.late {
+		l.T.Error(l.sweep.deadlineMessage(r))
+	}
+	return l.sweep.late
+}
+
+// jobOf returns the job of a run.
+func (l *loop) jobOf(r *search.Run) job {
+	switch r.Kind {
+	case search.Given:
+		return l.given[r.Index]
+	case search.Enumerated:
+		return enumeratedJob(r.Schedule())
+	}
+	if r.Sites != nil {
+		return siteJob(r.Name, r.Sites)
+	}
+	j := seedJob(r.Name)
+	j.leadSeed = l.sweep.jobs.whole && r.Index == 0 && !l.sweep.onlyFinds
+	return j
+}
+
+// attempt makes the next run, unless a worker has seen it pass. It returns nil if the deadline comes first.
+func (l *loop) attempt(t *testing.T, r *search.Run) *attempt {
+	t.Helper()
+	if l.Env.OwnSeeds() && !l.sweep.onlyFinds {
+		l.sweep.findings.update(t, l.plan)
+	}
+	a := &attempt{job: l.jobOf(r), verdict: l.askWorkers(r)}
+	var cpu time.Duration
+	switch {
+	case a.verdict != nil && a.verdict.Failure == "":
+		a.verdict.print(t)
+		a.outcome, a.took, cpu = a.verdict.Outcome, a.verdict.Took, a.verdict.CPU
+		cpu -= a.outcome.References.StartCPU
+		l.runner.dataRaces.addReferences(a.outcome.References)
+	case l.sweep.workers != nil && l.isLate(r): // workers give up before this process does
+		return nil
+	default:
+		began, used := time.Now(), cputime.Used()
+		l.runHere(t, r, a)
+		a.took = time.Since(began)
+		l.pace.add(a.took)
+		l.diagnose(t, r, a)
+		cpu = cputime.Used() - used
+	}
+	l.sweep.runs++
+	l.Summary.Longest = max(l.Summary.Longest, a.took)
+	if l.isWatched(r) {
+		l.search.Watchdog.charge(cpu, l.sweep.runs)
+		l.showProgress()
+	}
+	return a
+}
+
+// runHere makes a run in this process.
+func (l *loop) runHere(t *testing.T, r *search.Run, a *attempt) {
+	t.Helper()
+	if r.Kind == search.Enumerated {
+		l.runEnumerated(r, a)
+		return
+	}
+	a.job = l.runner.findFaults(t, a.job)
+	a.recipe = l.recipe(a.job)
+	a.recipe.Goroutines = l.Summary.Runs == 0 && !l.sweep.onlyFinds
+	config := surveying(r, a.recipe)
+	config.Silent = a.job.nearPin
+	a.run = l.runner.try(t, config, l.runsTwice(r, a.job))
+	a.outcome = search.OutcomeOf(r, a.run)
+}
+
+// diagnose finds the cause of a failure that is to be a finding. If that is accepted, the plan learns of the run behind it.
+func (l *loop) diagnose(t *testing.T, r *search.Run, a *attempt) {
+	t.Helper()
+	if !a.run.IsRepeatable() || a.job.nearPin {
+		return
+	}
+	glance := l.kind.Glance(a.run)
+	if glance == nil {
+		return
+	}
+	a.sifted = l.sweep.findings.recall(a, glance)
+	if passed := l.sweep.sift(t, a, surveying(r, a.recipe)).Passed; passed != nil {
+		work := a.outcome.Work
+		a.outcome = search.OutcomeOf(r, passed)
+		a.outcome.Work = work
+	}
+}
+
+// surveying gives a survey of call sites a full trace, because only that says which calls change something.
+func surveying(r *search.Run, c run.Config) run.Config {
+	if r.Kind == search.AtSites && len(r.Sites.Faults) == 0 {
+		c.Level, c.Contents = kernel.LevelFull, true
+	}
+	return c
+}
+
+// runsTwice reports whether a job that passes runs again, to check that the test is deterministic.
+func (l *loop) runsTwice(r *search.Run, j job) bool {
+	return l.Env.Rerun == env.RerunAll || l.Env.Rerun == env.RerunFirst && j.leadSeed && !r.Heavy
+}
+
+// runEnumerated makes an enumerated run. If the run fails, its job becomes an ordinary replay.
+func (l *loop) runEnumerated(r *search.Run, a *attempt) {
+	var allocated search.Allocations
+	execute := func() {
+		config := run.Config{Seed: search.EnumerationSeed, Replay: a.job.replay, Silent: true, Alternatives: r.Alternatives}
+		a.run = l.runner.executeUntil(config, l.deadline)
+	}
+	switch {
+	case r.Made != nil && r.Made == l.tentative: // the failure of an earlier sweep may be known by now
+		a.run = r.Made
+	case r.Measured:
+		allocated = allocationsOf(execute)
+	default:
+		execute()
+	}
+	a.outcome = search.OutcomeOf(r, a.run)
+	a.outcome.Allocations = allocated
+	if r.Tentative && !a.passed() {
+		l.tentative = a.run
+	}
+	if !a.passed() {
+		a.job.replay = r.Replay()
+		a.recipe = l.recipe(a.job)
+	}
+}
+
+func allocationsOf(f func()) search.Allocations {
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	f()
+	runtime.ReadMemStats(&after)
+	return search.Allocations{Objects: after.Mallocs - before.Mallocs, Bytes: after.TotalAlloc - before.TotalAlloc}
+}
+
+// learn tells the plan how a run has ended.
+func (l *loop) learn(a *attempt) {
+	a.outcome.Failed = !a.passed() && (a.sifted == nil || a.sifted.Passed == nil)
+	a.outcome.MayBeAccepted = !l.policy.Accepted.IsEmpty() || protocol.SweepsAccept()
+	l.plan.Learn(a.outcome)
+}
+
+// find makes runs without reports, up to the first that is wanted. It returns nil if no run is.
+func (l *loop) find(t *testing.T, isWanted func(*search.Run, *attempt) bool) *attempt {
+	t.Helper()
+	for r := l.next(); r != nil; r = l.next() {
+		a := l.attempt(t, r)
+		if a == nil {
+			break
+		}
+		l.learn(a)
+		if isWanted(r, a) {
+			return a
+		}
+	}
+	return nil
+}

@@ -1,0 +1,108 @@
+package driver
+
+import (
+	"iter"
+	"slices"
+	"testing"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/runner/pins"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/search"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// An edit moves calls and changes their timing, so a recorded schedule can pass although its bug
+// is still there. Pins, faultline recheck and faultline replay therefore try the runs near it.
+
+// neighbors are the runs near a recorded schedule.
+type neighbors struct {
+	required []job
+	similar  []job // run for as long as their budget lasts
+	shared   int   // further required runs have passed already, for another schedule
+}
+
+// neighborsOf lists the runs near a job's schedule. hasDrifted says that the schedule has not
+// applied as it was recorded.
+func (s *Sweep) neighborsOf(t *testing.T, j job, hasDrifted bool) (n neighbors) {
+	t.Helper()
+	recorded := pins.Recorded{Schedule: j.replay, Expect: j.expect, IsPin: j.pinned}
+	recorded.Survey = func() *fault.Survey { return s.surveyFor(t, j, recorded.Phase()) }
+	isListed := map[string]bool{}
+	for _, nearby := range s.kind.Near(recorded) {
+		near := j.near(nearby)
+		key := near.key()
+		if !isListed[key] && s.passedNearby[key] == nil {
+			n.required = append(n.required, near)
+		}
+		isListed[key] = true
+	}
+	n.shared = len(isListed) - len(n.required)
+	if hasDrifted {
+		n.similar = j.allNear(pins.Similar(j.replay, s.Options.Duration, s.Options.Quiet))
+	}
+	return n
+}
+
+// surveyFor returns the calls that the seed of a job makes in a phase today, or nil.
+func (s *Sweep) surveyFor(t *testing.T, j job, phase *run.AtSites) *fault.Survey {
+	t.Helper()
+	plain := j.near(pins.Nearby{Schedule: j.replay, Sites: phase})
+	if v := s.passedNearby[plain.key()]; v != nil {
+		return v.Outcome.Result.System.Survey
+	}
+	config := run.Config{Seed: j.replay.Seed, Sites: plain.sites, Silent: true, Level: kernel.LevelFull, Contents: true}
+	x := s.runner.execute(t, config)
+	if x.System == nil || x.System.Survey == nil {
+		return nil
+	}
+	if s.Summary.NearPins++; x.Failure == nil && x.SetupErr == nil {
+		s.passedNearby.add(plain, x)
+	}
+	return x.System.Survey
+}
+
+func (j job) allNear(schedules iter.Seq2[*fault.Schedule, string]) (list []job) {
+	for schedule, how := range schedules {
+		list = append(list, j.near(pins.Nearby{Schedule: schedule, How: how}))
+	}
+	return list
+}
+
+// near returns the job of a run near the job's schedule.
+func (j job) near(n pins.Nearby) job {
+	j.replay, j.run, j.nearPin, j.how = n.Schedule, artifact.RunOf(n.Schedule), true, n.How
+	if n.Sites != nil {
+		j.replay, j.sites, j.run = nil, n.Sites, artifact.Run{Seed: n.Schedule.Seed, Sites: n.Sites.Name()}
+	}
+	return j
+}
+
+// key identifies the run of a job within its test.
+func (j job) key() string {
+	if j.replay == nil {
+		return j.run.String()
+	}
+	return string(j.replay.Encode())
+}
+
+// searchNear makes the runs up to the first wanted failure, and counts them. isWanted sees only runs
+// that have failed.
+func (s *Sweep) searchNear(t *testing.T, n neighbors, isWanted func(*attempt) bool) (found *attempt, tries int) {
+	t.Helper()
+	all := slices.Concat(n.required, n.similar)
+	l := s.loopOf(search.NearPin(len(all), len(n.required)+1, max(len(s.jobs.first), 1)), all)
+	found = l.find(t, func(_ *search.Run, a *attempt) bool {
+		tries++
+		switch {
+		case s.runner.reasonToStop() != "": // nothing can run after such a failure, so it must not pass in silence
+			return true
+		case a.passed():
+			s.passedNearby.add(a.job, a.run)
+		}
+		return a.run.Failure != nil && !spoilsReliableCall(a.run.System) && isWanted(a)
+	})
+	s.Summary.NearPins += tries
+	return found, tries
+}

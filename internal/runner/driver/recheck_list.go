@@ -1,0 +1,65 @@
+package driver
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+
+	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/finding"
+	"github.com/hmdsefi/faultline/internal/recheck"
+)
+
+// saveForRecheck writes the findings of a search beside their artifacts, and lets the summary offer
+// faultline recheck. A search without findings keeps the old list, because it may have been shorter.
+func (f *findings) saveForRecheck(groups [][]*sighting) {
+	if len(groups) == 0 || f.Reporter.Artifacts == "off" || !f.Env.OwnSeeds() || f.Env.From != nil {
+		return
+	}
+	list := recheck.List{Package: f.Test.Package, Test: f.Test.Name, Invocation: recheck.Invocation(*f.Test.Recorded())}
+	for _, group := range groups {
+		list.Findings = append(list.Findings, f.toRecheck(group))
+	}
+	for _, other := range f.Summary.Failures { // such as a hang, which no replay can diagnose
+		list.Findings = append(list.Findings, recheck.Finding{Title: other.Message})
+	}
+	f.Summary.Recheck = ""
+	if list.Write(filepath.Join(f.artifactsOfTest(), recheck.FileName)) == nil { // the artifacts report the same error
+		f.Summary.Recheck = f.recheckCommand()
+	}
+}
+
+func (c *State) artifactsOfTest() string { return filepath.Dir(c.Reporter.File(0, "", "")) }
+
+func (c *State) recheckCommand() string {
+	return "faultline recheck " + human.ShellQuote(c.artifactsOfTest())
+}
+
+// toRecheck keeps a run for each distinct member of a finding, because a wrong group has several bugs.
+func (f *findings) toRecheck(group []*sighting) recheck.Finding {
+	h := group[0].heading()
+	listed := recheck.Finding{Damage: string(h.Damage), Place: h.Location.At.Place, Title: h.Title}
+	var causes []finding.Cause
+	isListed := map[string]bool{}
+	for _, s := range group {
+		causes = append(causes, s.Cause)
+		if s.Schedule == nil {
+			continue
+		}
+		key := fmt.Sprint(s.Schedule.Expect.Check, s.Cause.Damage, s.Cause.Trigger)
+		keys := []string{key, key + s.Location.At.Place}
+		if isListed[keys[1]] || isListed[key] && !s.job.ofSites { // a seed adds only needless faults
+			continue
+		}
+		isListed[keys[0]], isListed[keys[1]] = true, true
+		listed.Runs = append(listed.Runs, recheck.Run{
+			Schedule: s.Schedule.Encode(),
+			Damage:   string(s.Cause.Damage),
+			IsRepeat: slices.ContainsFunc(listed.Runs, func(r recheck.Run) bool { return r.Damage == string(s.Cause.Damage) }),
+		})
+	}
+	for _, c := range finding.Entries(causes) {
+		listed.Causes = append(listed.Causes, c.Signature(f.Test.Name))
+	}
+	return listed
+}

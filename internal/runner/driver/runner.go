@@ -1,0 +1,106 @@
+package driver
+
+import (
+	"testing"
+	"testing/cryptotest"
+	"time"
+
+	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/postmortem"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/shrinker"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// runner makes single runs in this process, and knows when no further run is possible.
+type runner struct {
+	*State
+	leakedGoroutine bool // a goroutine of a hanging run is still there
+	failureMasked   bool // the code under test has marked the test as failed
+	dataRaces       dataRaces
+}
+
+// execute makes one run, with crypto/rand seeded for it.
+func (rn *runner) execute(t *testing.T, r run.Config) *run.Result {
+	t.Helper()
+	rn.seedCrypto(t, r.Seed)
+	return rn.executeUntil(r, rn.deadline)
+}
+
+// executeUntil is the [run.Executor] through which all runs go.
+func (rn *runner) executeUntil(r run.Config, deadline time.Time) *run.Result {
+	x := rn.Options.Execute(r, deadline)
+	rn.leakedGoroutine = rn.leakedGoroutine || x.TimeoutReason != ""
+	rn.dataRaces.addReferences(x.References)
+	return x
+}
+
+// forShrinker returns a function that runs schedules as variations of a run.
+func (rn *runner) forShrinker(t *testing.T, base run.Config) shrinker.Runner {
+	return shrinker.NewRunner(rn.executeUntil, base, func(seed uint64) { rn.seedCrypto(t, seed) }, rn.deadline)
+}
+
+// seedCrypto seeds crypto/rand for one run.
+func (rn *runner) seedCrypto(t *testing.T, seed uint64) {
+	if rn.Options.NoCryptoSeed {
+		return
+	}
+	t.Helper()
+	defer func() {
+		if v := recover(); v != nil {
+			t.Fatalf("faultline: crypto/rand cannot be seeded (%v); do not call t.Parallel in this test or above it, or set Options.NoCryptoSeed", v)
+		}
+	}()
+	cryptotest.SetGlobalRandom(t, seed)
+}
+
+// try makes one run, and with again a second one to see whether it is the same.
+func (rn *runner) try(t *testing.T, r run.Config, again bool) *run.Result {
+	t.Helper()
+	failedBefore := rn.T.Failed()
+	x := rn.execute(t, r)
+	isUnexplained := x.Failure == nil && x.SetupErr == nil && x.References.DataRace == nil
+	if isUnexplained && rn.T.Failed() && !failedBefore {
+		rn.failureMasked = true
+		x.Failure = &kernel.Failure{
+			Kind:    failure.KindError,
+			Check:   failure.KindError,
+			Time:    x.End.Time,
+			Event:   x.End.Events,
+			Message: "the code under test called t.Error or t.Fail, or t.FailNow in a deferred call; its text is in the output of the test",
+		}
+		if rn.HasRaceDetector() {
+			x.Failure.Message += "\na data race outside of ordinary programs has the same effect"
+		}
+	}
+	if x.Failure == nil && x.SetupErr == nil && again {
+		r.Silent = true
+		switch again := rn.execute(t, r); {
+		case failure.IsDataRace(again.Failure):
+			return again
+		case again.System == nil && rn.outOfTime(): // the deadline has cut it off
+			return again
+		case again.System == nil || again.End.Hash != x.End.Hash:
+			if postmortem.Undetermined(rn.in(t), r, x); rn.isKnown(x) {
+				x.Failure = nil
+			}
+		}
+	}
+	return x
+}
+
+// reasonToStop says why no seed can run after one that has failed. It returns "" if one can.
+func (rn *runner) reasonToStop() string {
+	switch {
+	case rn.leakedGoroutine:
+		return "a goroutine of the run that hung is still running"
+	case rn.failureMasked:
+		return "the test has already failed, so further t.Error calls cannot be detected; return an error from a check instead"
+	}
+	return ""
+}
+
+// outOfTime reports whether the next seed may not end before the deadline.
+func (rn *runner) outOfTime() bool {
+	return !rn.deadline.IsZero() && time.Now().Add(2*rn.Summary.Longest).After(rn.deadline)
+}

@@ -1,0 +1,209 @@
+package driver
+
+import (
+	"testing"
+
+	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/runner/report"
+	"github.com/hmdsefi/faultline/internal/runner/search"
+	"github.com/hmdsefi/faultline/internal/runner/wording"
+)
+
+// Runs that pass share these subtests, because go test -v prints two lines for each subtest.
+const (
+	enumerationSubtest = "systematic"
+	seedsSubtest       = "passing seeds"
+
+	laterRounds = "more " // begins the name when a plan returns to a kind of run
+)
+
+// countedSubtests has the subtest for each kind of run that its strategy counts itself. The first failure of a sort gets a
+// subtest below it. A new strategy whose runs have [search.Run.Sites] needs only a line here.
+var countedSubtests = map[search.Kind]string{
+	search.AtSites: "call sites",
+	search.Trial:   "pairs of steps",
+}
+
+// runAll makes and reports the runs of the plan, by default up to the first that fails.
+func (l *loop) runAll() {
+	l.T.Helper()
+	l.keepRoundsTogether()
+	passed := true
+	hasBegun := map[search.Kind]bool{}
+	for r := l.next(); r != nil; r = l.next() {
+		switch {
+		case !l.sweep.checkWorkerHash():
+			l.isOver = !l.Options.KeepGoing
+		case r.Kind == search.Enumerated:
+			l.runShared(enumerationSubtest, r.Kind, l.concludeEnumerated)
+		case countedSubtests[r.Kind] != "" && hasBegun[r.Kind]:
+			l.runShared(laterRounds+countedSubtests[r.Kind], r.Kind, l.concludeAtSite)
+		case countedSubtests[r.Kind] != "":
+			hasBegun[r.Kind] = true
+			l.runShared(countedSubtests[r.Kind], r.Kind, l.concludeAtSite)
+		case (passed || l.sweep.hasRepeats) && l.sharesSubtest(r): // after a failure the next seed may well need a subtest
+			passed = l.runSeeds()
+		default:
+			passed = l.runAlone(r)
+		}
+	}
+	if why := l.runner.reasonToStop(); why != "" && l.Options.KeepGoing && !l.IsEndless() {
+		if left := l.sweep.jobs.len() - l.Summary.Runs; left > 0 {
+			l.T.Logf("faultline: %s %s not run, because %s", human.Plural(left, "seed"), wording.WasOrWere(left), why)
+		}
+	}
+}
+
+// keepRoundsTogether drops the kinds of run that go test leaves out, if it selects another kind that takes turns with
+// them. All rounds then run in the subtest that the pattern names.
+func (l *loop) keepRoundsTogether() {
+	var leftOut []search.Kind
+	for kind, name := range countedSubtests {
+		if !l.Test.MaySelect(name) && !l.Test.MaySelect(laterRounds+name) {
+			leftOut = append(leftOut, kind)
+		}
+	}
+	if len(leftOut) < len(countedSubtests) {
+		l.plan.Drop(leftOut...)
+	}
+}
+
+// sharesSubtest reports whether a run needs a subtest of its own only if it fails. The first seed always has
+// its own, and so have all seeds if the user names them or selects among them.
+func (l *loop) sharesSubtest(r *search.Run) bool {
+	return r.Kind == search.Random && r.Index > 0 && l.Env.SeedList == nil && !l.Env.FullTrace && !l.Test.SelectsSubtests()
+}
+
+// runAlone makes a run in a subtest of its own, and reports whether it has passed.
+func (l *loop) runAlone(r *search.Run) bool {
+	l.T.Helper()
+	passed := l.T.Run(l.jobOf(r).name, func(t *testing.T) {
+		if a := l.attempt(t, r); a != nil {
+			l.conclude(t, a)
+		}
+	})
+	l.passOver(r, passed)
+	return passed
+}
+
+// passOver moves the plan past a run that its subtest has not concluded. Either go test has left the subtest out, or
+// the subtest has ended early.
+func (l *loop) passOver(r *search.Run, passed bool) {
+	switch {
+	case l.isOver || l.plan.Next() != r:
+	case !passed:
+		l.isOver = true
+	case r.Kind == search.Given, r.Kind == search.Random && (r.Index == 0 || !l.Env.OwnSeeds() || l.Test.MaySelectSeeds()):
+		l.plan.Learn(&search.Outcome{IsLeftOut: true})
+	default:
+		l.plan.SkipRow()
+	}
+}
+
+// runShared makes the next runs of one kind in one subtest, for as long as conclude returns true.
+func (l *loop) runShared(name string, kind search.Kind, conclude func(*testing.T, *search.Run, *attempt) bool) {
+	l.T.Helper()
+	first, hasEnded := l.plan.Next(), false
+	passed := l.T.Run(name, func(t *testing.T) {
+		for r := first; r != nil && r.Kind == kind; r = l.next() {
+			a := l.attempt(t, r)
+			if a == nil || !conclude(t, r, a) || l.sweep.workerHashDiffers() {
+				break
+			}
+		}
+		hasEnded = true
+	})
+	if !hasEnded {
+		l.passOver(first, passed)
+	}
+}
+
+// runSeeds runs seeds up to the first new failure, which gets a subtest of its own. It reports whether there was none.
+func (l *loop) runSeeds() bool {
+	l.T.Helper()
+	var failed *attempt
+	l.runShared(seedsSubtest, search.Random, func(t *testing.T, _ *search.Run, a *attempt) bool {
+		t.Helper()
+		switch {
+		case a.passed(), l.isPostponed(a):
+			l.conclude(t, a)
+		case l.sweep.isTold(a):
+			l.sweep.countRepeat(t, a)
+			l.learn(a)
+		default:
+			failed = a
+		}
+		return failed == nil
+	})
+	return failed == nil || l.concludeApart(l.T, failed)
+}
+
+// concludeEnumerated reports an enumerated run if it has failed.
+func (l *loop) concludeEnumerated(t *testing.T, r *search.Run, a *attempt) bool {
+	t.Helper()
+	hangs := a.run.TimeoutReason != ""
+	if a.passed() || r.Tentative && !hangs {
+		l.learn(a)
+		return true
+	}
+	if !hangs && !l.Env.OwnSeeds() { // a replay shows what the test prints
+		l.runner.try(t, a.recipe, false)
+	}
+	l.conclude(t, a)
+	return true
+}
+
+// concludeAtSite reports the first run in which a kind of fault causes a failure. The summary lists the others.
+func (l *loop) concludeAtSite(t *testing.T, _ *search.Run, a *attempt) bool {
+	t.Helper()
+	if a.run == nil {
+		l.Summary.AddRemarks(a.verdict.Did)
+	} else {
+		l.Summary.AddRemarks(report.TotalsOf(a.run))
+	}
+	switch {
+	case a.passed():
+		l.learn(a)
+	case l.isPostponed(a):
+		l.conclude(t, a)
+	case l.sweep.isTold(a):
+		l.sweep.countRepeat(t, a)
+		l.learn(a)
+	default:
+		l.concludeApart(t, a)
+	}
+	return true
+}
+
+// concludeApart concludes a run in a subtest of its own, and reports whether that subtest has passed.
+func (l *loop) concludeApart(t *testing.T, a *attempt) bool {
+	t.Helper()
+	hasBegun := false
+	passed := t.Run(a.job.name, func(t *testing.T) {
+		hasBegun = true
+		l.conclude(t, a)
+	})
+	if !hasBegun { // go test has left the subtest out
+		l.learn(a)
+	}
+	return passed
+}
+
+// conclude reports a run, and tells the plan of it. A failure ends the sweep, unless the test keeps going.
+func (l *loop) conclude(t *testing.T, a *attempt) {
+	t.Helper()
+	reports := l.sweep.reports
+	defer func() { // the report may end the subtest
+		l.runner.dataRaces.addReported(a.run)
+		l.isOver = (t.Failed() || l.sweep.reports > reports) && !l.sweep.goesOnAfter(a)
+		if l.isOver && l.search.IsResumed {
+			l.suspend(a)
+		} else {
+			l.learn(a)
+		}
+		if l.isPostponed(a) {
+			l.sweep.findings.update(t, l.plan)
+		}
+	}()
+	l.sweep.finish(t, a)
+}

@@ -1,0 +1,188 @@
+package postmortem
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"time"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/finding"
+	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/runner/env"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/pins"
+	"github.com/hmdsefi/faultline/internal/runner/report"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/shrinker"
+	"github.com/hmdsefi/faultline/internal/runner/wording"
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo/testbinary"
+)
+
+// shrinkFailure shrinks the schedule of a recorded failure within the budget. It returns nil if
+// there is nothing to shrink; the note says why if that is unexpected.
+func (ex *Explainer) shrinkFailure(c Case, x *run.Result, f *kernel.Failure, from shrinker.Config) (*shrinker.Result, string) {
+	var small *shrinker.Result
+	var note string
+	finished := ex.Reporter.Contain("shrinking", func() {
+		if !ex.canShrink(c, x, f) {
+			return
+		}
+		from.Run = c.Runner.ForShrinker(c.Config)
+		from.Unrestricted, from.Budget, from.Deadline = ex.Unrestricted, ex.Budget, ex.Deadline
+		from.IsPatient = ex.IsPatient
+		from = from.For(x, f)
+		workers, stop := c.Runner.ShrinkWorkers(x, from.Schedule)
+		defer stop()
+		from.Workers = workers
+		search := shrinker.New(from)
+		if small, note = search.Shrink(); small != nil {
+			small.Why = search.Explain(small)
+		}
+	})
+	if !finished && small == nil {
+		note = "an internal error, see below"
+	}
+	return small, note
+}
+
+// passingOfReplay returns the nearest run that passes, if a failure is the replay of a shrunk schedule, such
+// as a pin. Such a failure is not shrunk again, and gets the same story nevertheless.
+func (ex *Explainer) passingOfReplay(c Case, x *run.Result, f *kernel.Failure) *shrinker.Passing {
+	if c.Config.Replay == nil || !c.Config.Replay.Shrunk || !ex.canShrink(c, x, f) {
+		return nil
+	}
+	runner := c.Runner.ForShrinker(c.Config)
+	search := shrinker.New(shrinker.Config{Run: runner, Deadline: ex.Deadline}.For(x, f))
+	return search.NearestPassing(search.Schedule, x)
+}
+
+// canShrink reports whether shrinkFailure will search.
+func (ex *Explainer) canShrink(c Case, x *run.Result, f *kernel.Failure) bool {
+	return ex.Budget >= 0 && !c.Runner.IsStuck() && shrinker.Shrinkable(x, f)
+}
+
+// progressEvery is the least real time between two lines about the progress of shrinking.
+const progressEvery = 2 * time.Second
+
+// announce prints a failure on the terminal, because go test prints nothing before shrinking has
+// ended. It adds the replay command, in case the process is killed meanwhile. It returns the function
+// that prints the progress of shrinking.
+func (ex *Explainer) announce(c Case, f *kernel.Failure) (progress func(summary string)) {
+	if c.Heading == nil { // a finding was announced when it was found
+		_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: shrinking %s: %s\n", c.Subtest, artifact.Visible(failure.OneLine(f)))
+		_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: shrinking %s: it replays with %s\n", c.Subtest, c.ReplayCommand)
+	}
+	last := time.Now()
+	return func(summary string) {
+		if time.Since(last) >= progressEvery {
+			last = time.Now()
+			_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: shrinking %s: down to %s\n", c.Subtest, summary)
+		}
+	}
+}
+
+// announceSeed prints the replay command of a failure that is not shrunk, in case the process dies while it makes
+// the report. It prints nothing if the user or faultline test knows the run already.
+func (ex *Explainer) announceSeed(c Case) {
+	if c.Heading == nil && c.Config.Replay == nil && ex.Env.Run == nil && protocol.CurrentSuite() == nil {
+		_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: a run fails; it replays with %s\n", c.ReplayCommand)
+	}
+}
+
+// shrunkBefore says where the result of earlier shrinking is, because a replay does not shrink
+// again unless FAULTLINE_SHRINK asks for it. It returns "" for a failure that was not shrunk.
+func (ex *Explainer) shrunkBefore(c Case, f *kernel.Failure) string {
+	again := fmt.Sprintf("%sSHRINK=%v shrinks it again", env.Prefix, shrinker.DefaultBudget)
+	switch {
+	case ex.Env.Shrink != 0 || c.IsNearPin || c.ShrinksAgain:
+		return ""
+	case c.Config.Replay != nil && c.Config.Replay.Shrunk && pins.Expects(c.Config.Replay.Expect, f):
+		return "this schedule is shrunk already; " + again
+	}
+	small := ex.shrunkScheduleOf(c)
+	if small == "" {
+		return ""
+	}
+	schedule, err := pins.LoadSchedule(small)
+	if err != nil || !pins.Expects(schedule.Expect, f) {
+		return ""
+	}
+	return fmt.Sprintf("it was shrunk before, to %v in %s; %s", wording.Count(schedule), small, again)
+}
+
+// shrunkScheduleOf returns the path of the shrunk schedule that belongs to a replay, or "": beside
+// the schedule, in the artifact, or in the artifact of the seed.
+func (ex *Explainer) shrunkScheduleOf(c Case) string {
+	switch {
+	case c.IsPin:
+		return ""
+	case ex.Env.Replay != "":
+		return filepath.Join(c.Source, artifact.MinimalFile)
+	case c.Config.Replay != nil && filepath.Base(c.Source) == artifact.ScheduleFile:
+		return filepath.Join(filepath.Dir(c.Source), artifact.MinimalFile)
+	case ex.Env.Run != nil && ex.Reporter.Artifacts != "off":
+		return ex.Reporter.File(c.Run.Seed, c.Variant, artifact.MinimalFile)
+	}
+	return ""
+}
+
+// Resumed is an artifact whose shrinking goes on.
+type Resumed struct {
+	Dir     string
+	Variant string          // of its run
+	Key     finding.Key     // of the failure
+	Command string          // that replays it
+	Small   *fault.Schedule // found before, nil if there is none
+	Why     *artifact.Why   // what is known of it, may be nil
+}
+
+// Resume continues to shrink an artifact's schedule, and says what has come of that. It replaces the artifact
+// only when there is a result.
+func (ex *Explainer) Resume(c Case, was *Resumed, full *run.Result, f *kernel.Failure) (string, error) {
+	signature := failure.Signature(f)
+	if !finding.SameAfterEdits(was.Key, failure.KeyOf(f)) {
+		const format = "the run does not fail as it was recorded: now it is %q, it was %q"
+		return "", fmt.Errorf(format, signature, was.Key.Signature())
+	}
+	memory := shrinker.ReadCache(was.Dir, signature)
+	defer memory.KeepIn(was.Dir)()
+	small, note := ex.shrinkFailure(c, full, f, shrinker.Config{Cache: memory, Start: was.Small})
+	if small == nil {
+		note = cmp.Or(note, "there is nothing to gain")
+		memory.Log(note)
+		return "", errors.New("shrunk: " + note)
+	}
+	memory.Log(small.Text())
+	if was.Small != nil && shrinker.SameItems(small.After, was.Small) && !hasMoreDetail(small.Why, was.Why) {
+		return small.Text() + "          not smaller than before; the artifact is unchanged\n", nil
+	}
+	if left := ex.save(c, full, f, small); left.Err != nil {
+		return "", fmt.Errorf("the artifact cannot be written: %w", left.Err)
+	}
+	return small.Text(), nil
+}
+
+// hasMoreDetail reports whether why is based on more runs than was.
+func hasMoreDetail(why, was *artifact.Why) bool {
+	answers := func(w *artifact.Why) int {
+		if w == nil {
+			return 0
+		}
+		return len(w.Reasons) + len(w.Moments)
+	}
+	return answers(why) > answers(was)
+}
+
+// earlierMinimal returns the shrunk schedule that an earlier failure left in an artifact; nil if
+// there is none.
+func earlierMinimal(a *report.Saved) *fault.Schedule {
+	s, err := pins.LoadSchedule(filepath.Join(a.Dir, artifact.MinimalFile))
+	if a.Dir == "" || err != nil {
+		return nil
+	}
+	return s
+}

@@ -1,0 +1,35 @@
+package report
+
+import (
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/finding"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/source"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// Diagnosis is what a kind of test knows of a failure beside its words.
+type Diagnosis struct {
+	Cause    finding.Cause    // groups the failure with others
+	Location finding.Location // lacks its sources
+	Schedule *fault.Schedule  // leads to the failure; nil if no replay has failed alike
+
+	// Symptoms is equal for runs with one fault whose replays would show the same cause. It may be empty.
+	Symptoms string
+	// Describe returns the words for a failure that has this cause.
+	Describe func(*kernel.Failure) Heading
+}
+
+// Heading returns what a report says of a failure that has this cause.
+func (d *Diagnosis) Heading(f *kernel.Failure) *Heading {
+	h := d.Describe(f)
+	h.Trigger, h.Damage, h.Location = d.Cause.Trigger, d.Cause.Damage, source.Complete(d.Location)
+	return &h
+}
+
+// ScheduleOf returns the schedule of a run with a full trace, as a pin has it.
+func ScheduleOf(full *run.Result, f *kernel.Failure) *fault.Schedule {
+	s := full.System.Schedule()
+	s.Expect = Expectation(full, f)
+	return s
+}

@@ -1,0 +1,56 @@
+// Package system has the kind of test of faultline.Run: a system whose workload and checks the user has written.
+package system
+
+import (
+	"github.com/hmdsefi/faultline/internal/runner/accept"
+	"github.com/hmdsefi/faultline/internal/runner/driver"
+	"github.com/hmdsefi/faultline/internal/runner/env"
+	"github.com/hmdsefi/faultline/internal/runner/pins"
+	"github.com/hmdsefi/faultline/internal/runner/postmortem"
+	"github.com/hmdsefi/faultline/internal/runner/report"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/search"
+	"github.com/hmdsefi/faultline/internal/runner/variant"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// Kind is the [driver.Kind] of such a test. Each sweep needs a new value. Other kinds of system can embed it.
+type Kind struct {
+	Sweep *driver.Sweep // Prepare sets it
+
+	// HasOverview gives the findings a last screen, a page and a JSON file.
+	HasOverview bool
+
+	accepted *accept.Ledger
+}
+
+// Prepare implements [driver.Kind].
+func (k *Kind) Prepare(s *driver.Sweep) (_ driver.Policy, err error) {
+	k.Sweep = s
+	k.accepted, err = accept.Read(s.Test)
+	wantsSites := s.Env.Sites != env.SitesOff && s.SeedCount() >= search.LeastSeeds
+	return driver.Policy{Enumerates: wantsSites || s.Env.OnlySites(), Accepted: k.accepted}, err
+}
+
+// Plan implements [driver.Kind].
+func (*Kind) Plan(settings search.Settings) *driver.Search {
+	return &driver.Search{Plan: search.ForSystem(settings)}
+}
+
+// Near implements [driver.Kind].
+func (*Kind) Near(r pins.Recorded) []pins.Nearby {
+	return append(r.AtNearbyCalls(), r.AtTodaysCalls()...)
+}
+
+// Glance implements [driver.Kind].
+func (*Kind) Glance(*run.Result) *report.Diagnosis { return nil }
+
+// Diagnose implements [driver.Kind].
+func (*Kind) Diagnose(try variant.Try, f *accept.Failed, ledger *accept.Ledger) accept.Cover {
+	return ledger.CoverByFaults(try, f, accept.Terms{})
+}
+
+// Explain implements [driver.Kind].
+func (*Kind) Explain(ex *postmortem.Explainer, c postmortem.Case, full *run.Result, f *kernel.Failure) driver.Report {
+	return driver.Report{Text: ex.Explain(c, full, f)}
+}

@@ -1,0 +1,75 @@
+package system
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/accepted"
+	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/runner/driver"
+	"github.com/hmdsefi/faultline/internal/runner/env"
+	"github.com/hmdsefi/faultline/internal/runner/search"
+)
+
+// Summarize implements [driver.Kind].
+func (k *Kind) Summarize(end driver.Ending) {
+	k.Sweep.T.Helper()
+	if left := end.Claim.All; end.Enumerates && left.Runs > 0 {
+		k.Sweep.Summary.Finish = k.HowToFinish(end, left, "the search")
+	}
+	k.Publish(end)
+}
+
+// HowToFinish says how to make the runs that an enumeration has left. goal names the enumeration.
+func (k *Kind) HowToFinish(end driver.Ending, left search.Remainder, goal string) string {
+	if k.Sweep.IsTimed() || k.Sweep.Env.OnlySites() || end.IsLate {
+		return "more time finishes " + goal
+	}
+	return fmt.Sprintf("%sBUDGET=%s should finish %s", env.Prefix, strings.Replace(left.Budget.String(), "m0s", "m", 1), goal)
+}
+
+// Publish gives the summary to the terminal, the report's files and faultline test.
+func (k *Kind) Publish(end driver.Ending) {
+	s := k.Sweep
+	s.T.Helper()
+	if lines := k.accepted.BroadLines(); len(lines) > 0 {
+		s.Summary.Warn(fmt.Sprintf("%s has older entries that are broad enough to hide another bug, at line %s; "+
+			"remove them, and run faultline test --accept", accepted.FileName, strings.Join(lines, ", ")))
+	}
+	hasDefaultSize := s.HasDefaultSeeds && !s.IsEndless() && s.Env.OwnSeeds() && !s.Env.OnlySites()
+	if hasDefaultSize && !end.HasFailed && s.Summary.Finish == "" {
+		s.Summary.More = fmt.Sprintf("\n\t%sBUDGET=2m searches longer", env.Prefix)
+	}
+	if k.HasOverview && s.Env.OwnSeeds() {
+		s.Reporter.Publish(s.T, &s.Summary, s.Env)
+	}
+	s.Summary.Log(s.T, s.Options.RequireSometimes, s.Env)
+	k.reportAccepted()
+}
+
+// reportAccepted says which accepted failures have come up. It also gives faultline test the warnings.
+func (k *Kind) reportAccepted() {
+	s := k.Sweep
+	s.T.Helper()
+	told := &protocol.SweepFailures{
+		Test:     s.Test.Name,
+		Met:      k.accepted.Met(),
+		Complete: !s.T.Failed(),
+		Warnings: s.Summary.Alarms(),
+		Covered:  s.Summary.Pass(),
+		Review:   s.Summary.Review,
+	}
+	told.New, told.Headlines = k.accepted.New()
+	if told.Covered != "" && !s.HasRaceDetector() {
+		told.Covered += "; data races were not checked, which needs -race"
+	}
+	if s.Summary.Accepted > 0 && len(s.Summary.Findings) == 0 {
+		s.T.Logf("faultline: %s had only accepted failures, and may have ended early:\n%s",
+			human.Plural(s.Summary.Accepted, "run"), strings.Join(slices.Concat(told.Met, told.New), "\n"))
+	}
+	if err := protocol.ReportToCommand(protocol.Report{Package: s.Test.Package, Sweep: told}); err != nil {
+		s.T.Error("faultline:", err)
+	}
+}

@@ -1,0 +1,131 @@
+// Package findings is the kind of test that a scenario is to the runner. Most of it finds the cause and the location of a
+// failure, from the run's trace and from replays. Package finding compares those causes, and the driver groups them.
+package findings
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/runner/driver"
+	"github.com/hmdsefi/faultline/internal/runner/env"
+	"github.com/hmdsefi/faultline/internal/runner/gotest"
+	"github.com/hmdsefi/faultline/internal/runner/pins"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/search"
+	"github.com/hmdsefi/faultline/internal/runner/system"
+)
+
+// Engine plays the runs of a scenario.
+type Engine interface {
+	// Wrap returns the executor of the test. It may make more runs than it is asked for.
+	Wrap(run.Executor) run.Executor
+	// Strategy returns the trials, which take turns with the call sites.
+	Strategy(baseSeed uint64) search.Trials
+	// Near returns the schedules that a pin may mean after the steps have changed, and how each differs from the pin.
+	Near(pin *fault.Schedule) []pins.Nearby
+	run.Cache
+}
+
+// Kind is the [driver.Kind] of a scenario.
+type Kind struct {
+	system.Kind
+	Engine Engine
+
+	watchdog *driver.Watchdog
+}
+
+// defaultBudget is far larger than the budgets of other tests.
+const defaultBudget = 2 * time.Minute
+
+// The search may use this many times its budget of CPU time. The work of a scenario is close to its CPU time.
+const watchdogFactor, leastWatchdog = 3, 3 * time.Second
+
+// nodeNames renames the client in reports. Files keep its stored name.
+var nodeNames = run.NodeNames{"customer": "client"}
+
+// Prepare implements [driver.Kind].
+func (k *Kind) Prepare(s *driver.Sweep) (driver.Policy, error) {
+	policy, err := k.Kind.Prepare(s)
+	policy.References, policy.Postpones, policy.HasShortSchedules = k.Engine, true, true
+	k.HasOverview = true
+
+	execute := k.Engine.Wrap(s.Options.Execute)
+	s.Options.Execute = func(c run.Config, deadline time.Time) *run.Result { return forReports(execute(c, deadline)) }
+	s.Summary.NodeNames = nodeNames
+	s.Summary.ExpectsRefusals = true // a scenario checks its steps itself
+	s.Summary.HasSites = true        // faultline sweep must enumerate its trials, even if it has no faults
+	return policy, err
+}
+
+// forReports completes the result of a run.
+func forReports(x *run.Result) *run.Result {
+	x.IsFinal = x.SetupErr != nil // all runs rely on the same reference runs
+	if x.System == nil {
+		return x
+	}
+	x.System.Words.NodeNames = nodeNames
+	for i, r := range x.System.Tally.Remarks { // The reference runs have shown that the steps work without a missing file.
+		x.System.Tally.Remarks[i].IsNote = r.IsNote || r.IsMissingFile
+	}
+	return x
+}
+
+// Plan implements [driver.Kind].
+func (k *Kind) Plan(settings search.Settings) *driver.Search {
+	plan := search.InRounds(settings, defaultBudget, k.Engine.Strategy(settings.BaseSeed))
+	k.watchdog = driver.NewWatchdog(max(watchdogFactor*plan.Budget(), leastWatchdog), protocol.SweepsAccept())
+	k.watchdog.FreeRuns = 1 // the first run also starts the services
+	s := &driver.Search{Plan: plan, Watchdog: k.watchdog}
+	if !protocol.SweepsReport() { // faultline test shows its own progress
+		s.Progress = driver.Progress{Unit: "runs", Every: 20 * time.Second}
+	}
+	return s
+}
+
+// Summarize implements [driver.Kind].
+func (k *Kind) Summarize(end driver.Ending) {
+	s := k.Sweep
+	s.T.Helper()
+	hasTrials := len(end.Claim.Trials.Tried) > 0 // or else the reference runs have failed
+	if hasTrials && end.Enumerates {
+		s.Summary.Finish = k.progress(end)
+	}
+	// A small number of seeds is easily set for another reason.
+	if end.IsWhole && !end.Enumerates && s.Env.From == nil && s.Env.Sites != env.SitesOff {
+		s.Summary.Warn(fmt.Sprintf("no race and no call site was tried, because the test has only %s; give it at least %d, "+
+			"and set %sBUDGET for a short search", human.Plural(s.Options.Seeds, "seed"), search.LeastSeeds, env.Prefix))
+	}
+	if k.watchdog.HasCut() {
+		s.Summary.Warn(fmt.Sprintf("the search was cut short, because its runs took over %d times their budget in CPU time; "+
+			"a larger %sBUDGET lets it go on", watchdogFactor, env.Prefix))
+	}
+	if hasTrials && s.Env.OwnSeeds() {
+		s.Summary.Trials = end.Claim.Trials
+		s.Summary.Trials.Notes = append(s.Summary.Trials.Notes, s.Summary.Sites.Limits()...)
+		s.Summary.Lines = s.Summary.Account()
+	}
+	k.Publish(end)
+}
+
+// progress says how far the rounds have come, and how to make the runs that they have left.
+func (k *Kind) progress(end driver.Ending) string {
+	s, all, first := k.Sweep, end.Claim.All, end.Claim.FirstRound
+	switch {
+	case all.Runs > 0 && end.HasFailed && gotest.FailsFast():
+		return "the search stopped at a failure; remove -failfast to finish it"
+	case all.Runs > 0 && end.HasFailed && !s.Options.KeepGoing:
+		return "the search stopped at a failure; unset " + env.Prefix + "KEEP_GOING to finish it"
+	case first.Runs > 0 && s.Test.SelectsSubtests():
+		return "the first round is not complete"
+	case all.Runs > 0 && s.Test.SelectsSubtests(): // no budget makes the runs that go test leaves out
+		return "the first round is complete"
+	case first.Runs > 0:
+		return "the first round is not complete; " + k.HowToFinish(end, first, "it")
+	case all.Runs > 0:
+		return "the first round is complete; " + k.HowToFinish(end, all, "the search")
+	}
+	return "all rounds are complete"
+}
