@@ -67,7 +67,7 @@ func nextStatement(text string) (begin, end int, copies bool) {
 	isEmpty := true
 	for s := (sqltext.Scanner{Dialect: sqltext.PostgreSQL, Rest: text}); s.Rest != ""; {
 		token := s.Next()
-		if token.Kind == sqltext.Code && !strings.Contains("();", token.Text) {
+		if token.Kind == sqltext.Code && !strings.ContainsAny(token.Text, "();") {
 			continue
 		}
 		end = len(text) - len(s.Rest)
