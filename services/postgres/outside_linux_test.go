@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -41,6 +42,41 @@ func TestNothingIsWrittenOutside(t *testing.T) {
 	}
 	if left, err := os.ReadDir(outside); err != nil || len(left) > 0 {
 		t.Errorf("the server has left %v (%v)", left, err)
+	}
+}
+
+func TestNoOtherServerIsReached(t *testing.T) {
+	listener, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = listener.Close() }()
+	address := listener.Addr().String()
+	var isReached atomic.Bool
+	go func() {
+		for {
+			conn, err := listener.Accept()
+			if err != nil {
+				return
+			}
+			isReached.Store(true)
+			_ = conn.Close()
+		}
+	}()
+	const foreignTable = `CREATE EXTENSION postgres_fdw;
+		CREATE SERVER far FOREIGN DATA WRAPPER postgres_fdw OPTIONS (host '127.0.0.1', port 'PORT');
+		CREATE USER MAPPING FOR CURRENT_USER SERVER far;
+		CREATE FOREIGN TABLE t (n int) SERVER far;
+		SELECT * FROM t`
+	for _, script := range []string{"CREATE EXTENSION dblink; SELECT dblink_connect('host=127.0.0.1 port=PORT')", foreignTable} {
+		_, port, _ := strings.Cut(address, ":")
+		_, err := query(t, postgres.Options{Schema: strings.ReplaceAll(script, "PORT", port)}, "SELECT 1")
+		if want := "not simulated: a connection from the private server to " + address; !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("%s: the error is %v, want %s", script, err, want)
+		}
+	}
+	if isReached.Load() {
+		t.Error("the server has connected to the listener")
 	}
 }
 

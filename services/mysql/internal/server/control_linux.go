@@ -51,6 +51,7 @@ type refusalKind int64
 const (
 	refusedFeature refusalKind = iota + 1
 	refusedPath                // the server would have changed a path outside its directory
+	refusedPeer                // the server would have looked up a name or connected to an address
 )
 
 // UnsupportedError says that the gate has ended the server at a feature that is not simulated.
@@ -63,12 +64,19 @@ type UnsupportedError struct {
 const LeaveOut = "leave that out in the test"
 
 func newUnsupportedError(kind refusalKind, name string) *UnsupportedError {
-	if kind == refusedFeature {
+	switch kind {
+	case refusedPath:
+		return &UnsupportedError{
+			Feature: "a write to " + name + ", which is outside the private server's directory",
+			Fix:     "leave out the clause or the setting that names this path, such as DATA DIRECTORY",
+		}
+	case refusedPeer:
+		return &UnsupportedError{
+			Feature: "a connection from the private server to " + name + ", which is outside the simulation",
+			Fix:     "put an ordinary table in the place of the remote table, such as a FEDERATED one",
+		}
+	default:
 		return &UnsupportedError{Feature: name, Fix: LeaveOut}
-	}
-	return &UnsupportedError{
-		Feature: "a write to " + name + ", which is outside the private server's directory",
-		Fix:     "leave out the clause or the setting that names this path, such as DATA DIRECTORY",
 	}
 }
 

@@ -34,7 +34,7 @@ type Backend struct {
 const Never = time.Duration(math.MaxInt64)
 
 // RefusedByGate is the SQLSTATE with which the gate ends a session that would write outside the server's
-// directory or start a program. The message has the cause and the fix.
+// directory, start a program or reach another server. The message has the cause and the fix.
 const RefusedByGate = "FL001"
 
 // State says why the turn of a backend ended.

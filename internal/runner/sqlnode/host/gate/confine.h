@@ -1,17 +1,23 @@
 // A private server may change files only in its own directory, which is the working directory in
-// which it starts. It may start no program, because that program could write anywhere.
+// which it starts. It may start no program, because that program could write anywhere. It may connect
+// only to the sockets in its directory, and it may look up no name.
 //
 // This file is a part of each gate. It replaces the functions of libc that create, write, rename,
-// link or remove a path, or change its mode, owner or times. It catches mistakes, and is no sandbox:
-// an extension in C can make its own system calls.
+// link or remove a path, or change its mode, owner or times. It also replaces those that take the
+// name or the address of a peer. It catches mistakes, and is no sandbox: an extension in C can make
+// its own system calls.
 //
-// The gate defines REAL and these two functions. It also decides what fork does.
+// The gate defines REAL and these functions. It also decides what fork does.
 static _Noreturn void refuse_write(const char *path);
 static _Noreturn void refuse_program(const char *command);
+static _Noreturn void refuse_peer(const char *address);
 
+#include <arpa/inet.h>
+#include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <netdb.h>
 #include <spawn.h>
 #include <stdarg.h>
 #include <stdbool.h>
@@ -222,21 +228,27 @@ char *mkdtemp(char *pattern) {
 	return REAL(mkdtemp)(pattern);
 }
 
-static void check_address(const struct sockaddr_un *address, socklen_t length) {
-	char path[sizeof address->sun_path + 1] = "";
+#ifdef __GLIBC__
+#define ADDRESS __CONST_SOCKADDR_ARG
+#define PLAIN(address) address.__sockaddr__
+#else
+#define ADDRESS const struct sockaddr *
+#define PLAIN(address) address
+#endif
+
+// socket_file finds the path of a Unix socket. An abstract socket has no file.
+static bool socket_file(const struct sockaddr *address, socklen_t length, char path[PATH_MAX]) {
 	size_t offset = offsetof(struct sockaddr_un, sun_path);
-	if (length <= offset || length > sizeof *address || address->sun_family != AF_UNIX) return;
-	memcpy(path, address->sun_path, length - offset);
-	if (path[0]) check(path, ENTRY); // An abstract socket has no file.
+	if (length <= offset || length > sizeof(struct sockaddr_un) || address->sa_family != AF_UNIX) return false;
+	snprintf(path, PATH_MAX, "%.*s", (int)(length - offset), (const char *)address + offset);
+	return path[0];
 }
 
-#ifdef __GLIBC__
-CHECKED(bind, (int fd, __CONST_SOCKADDR_ARG address, socklen_t length), (fd, address, length),
-	check_address(address.__sockaddr_un__, length))
-#else
-CHECKED(bind, (int fd, const struct sockaddr *address, socklen_t length), (fd, address, length),
-	check_address((const struct sockaddr_un *)address, length))
-#endif
+int bind(int fd, ADDRESS address, socklen_t length) {
+	char path[PATH_MAX];
+	if (socket_file(PLAIN(address), length, path)) check(path, ENTRY);
+	return REAL(bind)(fd, address, length);
+}
 
 // Moving or removing an entry. A hard link would make a file outside look like the server's own.
 
@@ -273,6 +285,95 @@ CHECKED(futimes, (int fd, const struct timeval times[2]), (fd, times), check_des
 CHECKED(futimens, (int fd, const struct timespec times[2]), (fd, times), check_descriptor(fd))
 CHECKED(utimensat, (int dir, const char *path, const struct timespec times[2], int flags), (dir, path, times, flags),
 	check_at(dir, path, subject_of(flags)))
+
+// Reaching a peer
+
+// describe_peer writes an address that is no file, such as 10.0.0.1:5432.
+static void describe_peer(const struct sockaddr *address, socklen_t length, char text[PATH_MAX]) {
+	char host[INET6_ADDRSTRLEN];
+	size_t abstract_name = offsetof(struct sockaddr_un, sun_path) + 1;
+	if (address->sa_family == AF_INET) {
+		const struct sockaddr_in *ip = (const void *)address;
+		snprintf(text, PATH_MAX, "%s:%d", inet_ntop(AF_INET, &ip->sin_addr, host, sizeof host), ntohs(ip->sin_port));
+	} else if (address->sa_family == AF_INET6) {
+		const struct sockaddr_in6 *ip = (const void *)address;
+		snprintf(text, PATH_MAX, "[%s]:%d", inet_ntop(AF_INET6, &ip->sin6_addr, host, sizeof host), ntohs(ip->sin6_port));
+	} else if (address->sa_family == AF_UNIX && length > abstract_name) {
+		snprintf(text, PATH_MAX, "@%.*s", (int)(length - abstract_name), (const char *)address + abstract_name);
+	} else {
+		snprintf(text, PATH_MAX, "an address of family %d", address->sa_family);
+	}
+}
+
+// is_own_address reports whether a socket has an address itself. PostgreSQL 14 collects its statistics
+// through a UDP socket that is connected to itself.
+static bool is_own_address(int fd, const struct sockaddr *address, socklen_t length) {
+	struct sockaddr_storage own;
+	socklen_t own_length = sizeof own;
+	return getsockname(fd, (struct sockaddr *)&own, &own_length) == 0 && own_length == length && memcmp(&own, address, length) == 0;
+}
+
+// looks_up_users reports whether some code is a module with which libc finds users and groups.
+static bool looks_up_users(void *code) {
+	Dl_info library;
+	return dladdr(code, &library) && strstr(library.dli_fname, "/libnss_");
+}
+
+// may_reach checks a call that names a peer. For a daemon that knows the machine's users it only sets
+// errno, because libc asks that daemon by itself and can do without.
+static bool may_reach(int fd, const struct sockaddr *address, socklen_t length, void *caller) {
+	char path[PATH_MAX], peer[PATH_MAX];
+	if (!address || length < sizeof address->sa_family || address->sa_family == AF_UNSPEC) return true;
+	if (socket_file(address, length, path)) {
+		if (!is_outside(AT_FDCWD, path, TARGET, peer)) return true;
+	} else {
+		if (is_own_address(fd, address, length)) return true;
+		describe_peer(address, length, peer);
+	}
+	if (!looks_up_users(caller)) refuse_peer(peer);
+	errno = ENETUNREACH;
+	return false;
+}
+
+int connect(int fd, ADDRESS address, socklen_t length) {
+	if (!may_reach(fd, PLAIN(address), length, __builtin_return_address(0))) return -1;
+	return REAL(connect)(fd, address, length);
+}
+
+ssize_t sendto(int fd, const void *bytes, size_t size, int flags, ADDRESS address, socklen_t length) {
+	if (!may_reach(fd, PLAIN(address), length, __builtin_return_address(0))) return -1;
+	return REAL(sendto)(fd, bytes, size, flags, address, length);
+}
+
+ssize_t sendmsg(int fd, const struct msghdr *message, int flags) {
+	if (!may_reach(fd, message->msg_name, message->msg_namelen, __builtin_return_address(0))) return -1;
+	return REAL(sendmsg)(fd, message, flags);
+}
+
+// numeric returns a host in a form that needs no resolver, and refuses any other name.
+static const char *numeric(const char *host) {
+	struct in6_addr parsed;
+	if (!host || inet_pton(AF_INET, host, &parsed) == 1 || inet_pton(AF_INET6, host, &parsed) == 1) return host;
+	if (strcmp(host, "localhost") == 0) return "127.0.0.1";
+	refuse_peer(host);
+}
+
+int getaddrinfo(const char *host, const char *service, const struct addrinfo *hints, struct addrinfo **found) {
+	bool only_parses = hints && hints->ai_flags & AI_NUMERICHOST;
+	if (!only_parses) host = numeric(host);
+	return REAL(getaddrinfo)(host, service, hints, found);
+}
+
+struct hostent *gethostbyname(const char *host) { return gethostbyname2(host, AF_INET); }
+
+struct hostent *gethostbyname2(const char *host, int family) {
+	host = numeric(host);
+	return REAL(gethostbyname2)(host, family);
+}
+
+CHECKED(gethostbyname_r,
+	(const char *host, struct hostent *entry, char *buffer, size_t size, struct hostent **found, int *error),
+	(host, entry, buffer, size, found, error), host = numeric(host))
 
 // Starting a program
 

@@ -15,6 +15,7 @@ static void refuse_write(const char *path) {
 }
 
 static void refuse_program(const char *command) { refuse_write(command); }
+static void refuse_peer(const char *address) { refuse_write(address); }
 
 #define TRY(call) \
 	dprintf(STDOUT_FILENO, "%s\t", #call); \

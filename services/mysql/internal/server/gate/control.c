@@ -71,7 +71,7 @@ static void respond(struct response r, const char *output) {
 	}
 }
 
-// refuse ends the server, because a session has reached a feature or a path that it must not use.
+// refuse ends the server, because a session has reached a feature, a path or a peer that it must not use.
 void refuse(enum refusal_kind kind, const char *name) {
 	respond((struct response){.refusal = kind, .output_length = strlen(name)}, name);
 	_exit(0);

@@ -7,7 +7,7 @@
 //   sockets.c  replaces the sockets of sessions with buffers
 //   machine.c  replaces the clocks, the random bytes and the identity of the machine
 //   files.c    lets a forked server use a restored data directory
-//   outside.c  refuses writes outside the server's directory
+//   outside.c  refuses writes and connections outside the server's directory
 //   server.c   has all that the gate knows about the internals of the two servers
 #undef _FORTIFY_SOURCE // It would define some of the replaced functions.
 #define _GNU_SOURCE
@@ -37,7 +37,7 @@
 enum state { STALLED, READING, ROW_LOCK, OTHER_LOCK, SLEEPING, COMMITTING, EXITED };
 
 // A refusal says why the gate has ended the server. ../control_linux.go has the same values.
-enum refusal_kind { FEATURE = 1, OUTSIDE_PATH };
+enum refusal_kind { FEATURE = 1, OUTSIDE_PATH, OUTSIDE_PEER };
 
 struct buffer {
 	char *bytes;

@@ -43,8 +43,6 @@ int listen(int fd, int backlog) {
 	return 0;
 }
 
-int connect(int fd, __CONST_SOCKADDR_ARG address, socklen_t length) { return errno = ENETUNREACH, -1; }
-
 int accept4(int fd, __SOCKADDR_ARG address, socklen_t *length, int flags) {
 	struct session *s = unaccepted;
 	if (!s) return errno = EAGAIN, -1;

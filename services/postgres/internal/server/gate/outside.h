@@ -1,4 +1,4 @@
-// The server changes nothing outside its directory. confine.h comes from package host, which shares it with the gate of MySQL.
+// The server changes and reaches nothing outside its directory. confine.h comes from package host, which shares it with the gate of MySQL.
 //
 // This file is a part of gate.c.
 #include "confine.h"
@@ -30,6 +30,11 @@ static void refuse_write(const char *path) {
 static void refuse_program(const char *command) {
 	refuse("not simulated: the program \"%s\", which could write outside the private server's directory; "
 		"leave the statement out in the test, or use COPY with STDIN or STDOUT", command);
+}
+
+static void refuse_peer(const char *address) {
+	refuse("not simulated: a connection from the private server to %s, which is outside the simulation; "
+		"leave out the call of dblink or the foreign table, or put an ordinary table in its place", address);
 }
 
 // Only an extension forks a backend. A refusal in the child would come too late, because the child shares the session.
