@@ -3,7 +3,7 @@ package scenario
 import (
 	"context"
 
-	"github.com/hmdsefi/faultline/scenario/internal/engine"
+	"github.com/hmdsefi/faultline/scenario/internal/script"
 )
 
 // Func is a step or a read as Go code. It runs on the client's node, and may run twice at the same time.
@@ -13,11 +13,11 @@ import (
 // or else the last HTTP status that the function has got, tells a refusal from a server error.
 type Func func(c *Call) (any, error)
 
-func (f Func) impl() engine.Func {
+func (f Func) impl() script.Func {
 	if f == nil {
 		return nil
 	}
-	return func(c *engine.Call) (any, error) {
+	return func(c *script.Call) (any, error) {
 		return f(callOf(c))
 	}
 }
@@ -31,10 +31,10 @@ type Call struct {
 	// Otherwise it is 0. If the service has replicas, send the call to the replica with this index.
 	Replica int
 
-	impl *engine.Call
+	impl *script.Call
 }
 
-func callOf(c *engine.Call) *Call { return &Call{Context: c.Context, Replica: c.Replica, impl: c} }
+func callOf(c *script.Call) *Call { return &Call{Context: c.Context, Replica: c.Replica, impl: c} }
 
 // Value returns a value that an earlier step has saved. If there is none, such as after a lost response, Value ends the
 // call as [runtime.Goexit] does. So call it first, and from the function's own goroutine.

@@ -3,7 +3,7 @@ package scenario
 import (
 	"net/url"
 
-	"github.com/hmdsefi/faultline/scenario/internal/engine"
+	"github.com/hmdsefi/faultline/scenario/internal/script"
 )
 
 // API adds the steps and reads of an HTTP service.
@@ -12,9 +12,9 @@ import (
 // its place: the path, the query, a form, or JSON. A header is written like "If-Match: {{tag}}".
 //
 // A status below 400 is a success. The API keeps its own cookies, follows no redirect, and repeats no request by itself.
-type API engine.API
-
-func (api *API) impl() *engine.API { return (*engine.API)(api) }
+type API struct {
+	impl *script.API
+}
 
 // File is a file that [API.Upload] sends.
 type File struct {
@@ -29,37 +29,37 @@ type File struct {
 //
 // Each call of HTTP has its own headers and cookies, so two APIs can stand for two users.
 func (s *Scenario) HTTP(base string, replicas ...string) *API {
-	return (*API)(s.impl().HTTP(base, replicas...))
+	return &API{s.impl.HTTP(base, replicas...)}
 }
 
 // Header sets a header for the steps and reads that are added afterward. A header of a single request replaces it.
 func (api *API) Header(name, value string) *API {
-	api.impl().Header(name, value)
+	api.impl.Header(name, value)
 	return api
 }
 
 // Step adds a step. A body that begins with { or [ is JSON, unless a header Content-Type says otherwise.
 // Other bodies are sent as they are.
 func (api *API) Step(request, body string, headers ...string) *Step {
-	return (*Step)(api.impl().Step(request, body, headers...))
+	return &Step{api.impl.Step(request, body, headers...)}
 }
 
 // Form adds a step that submits a form.
 func (api *API) Form(request string, form url.Values, headers ...string) *Step {
-	return (*Step)(api.impl().Form(request, form, headers...))
+	return &Step{api.impl.Form(request, form, headers...)}
 }
 
 // Upload adds a step that submits a file as multipart/form-data. form has the other fields, and may be nil.
 func (api *API) Upload(request string, file File, form url.Values, headers ...string) *Step {
-	return (*Step)(api.impl().Upload(request, engine.File(file), form, headers...))
+	return &Step{api.impl.Upload(request, script.File(file), form, headers...)}
 }
 
 // Query adds a read with a body, such as a GraphQL query or a search. The body is as for [API.Step].
 func (api *API) Query(request, body string, headers ...string) {
-	api.impl().Query(request, body, headers...)
+	api.impl.Query(request, body, headers...)
 }
 
 // Read adds a read. A status of 300 or more is a state too, such as 404 for something that does not exist yet.
 func (api *API) Read(request string, headers ...string) {
-	api.impl().Read(request, headers...)
+	api.impl.Read(request, headers...)
 }

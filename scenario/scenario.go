@@ -6,6 +6,7 @@ import (
 
 	"github.com/hmdsefi/faultline/faultline"
 	"github.com/hmdsefi/faultline/scenario/internal/engine"
+	"github.com/hmdsefi/faultline/scenario/internal/script"
 )
 
 // Run searches a scenario. setup builds the system as for [faultline.Run], and lists the steps and the reads.
@@ -21,43 +22,43 @@ func Run(t *testing.T, opt faultline.Options, setup func(w *faultline.World, s *
 	if setup == nil {
 		t.Fatal("scenario: the setup is nil; give a function that builds the system and lists the steps")
 	}
-	engine.Run(t, opt, func(w *faultline.World, s *engine.Scenario) { setup(w, (*Scenario)(s)) })
+	engine.Run(t, opt, func(w *faultline.World, s *script.Scenario) { setup(w, &Scenario{s}) })
 }
 
 // Scenario lists the steps and the reads of a test. The setup of [Run] must list the same in every run.
-type Scenario engine.Scenario
-
-func (s *Scenario) impl() *engine.Scenario { return (*engine.Scenario)(s) }
+type Scenario struct {
+	impl *script.Scenario
+}
 
 // Step adds a step. Reports use its name.
 func (s *Scenario) Step(name string, f Func) *Step {
-	return (*Step)(s.impl().Step(name, f.impl()))
+	return &Step{s.impl.Step(name, f.impl())}
 }
 
 // Read adds a read. It must change nothing. Reports use its name.
 func (s *Scenario) Read(name string, f Func) {
-	s.impl().Read(name, f.impl())
+	s.impl.Read(name, f.impl())
 }
 
 // Ignore leaves fields out of all comparisons. A field is named by the end of its path, such as "attempts" or
 // "jobs[].attempts", or as reports write it, such as "jobs[].attempts in GET /queue". In a text, a number is named
 // by the word before it, and "go_*" stands for all lines with a word that begins with "go_".
 func (s *Scenario) Ignore(fields ...string) {
-	s.impl().Ignore(fields...)
+	s.impl.Ignore(fields...)
 }
 
 // AtLeastOnce lets the read with this name repeat an item, such as a mail, after a fault has interrupted the sender.
 // A repeat still fails after a race, and after a restart of a service at rest. A lost item always fails.
 // The name can also be one route of a fake, such as "pay.example.com/oauth2/token".
 func (s *Scenario) AtLeastOnce(read string) {
-	s.impl().AtLeastOnce(read)
+	s.impl.AtLeastOnce(read)
 }
 
 // Allow lets a field end with a value after a fault, such as the state "failed" of a job that a crash has interrupted.
 // Such a job need not have its later effects. The field is named as for [Scenario.Ignore].
 // A read during a step may show the value too. Write a number or a boolean as its text.
 func (s *Scenario) Allow(field, value string) {
-	s.impl().Allow(field, value)
+	s.impl.Allow(field, value)
 }
 
 // UpgradeFrom also tests the upgrade from an old release to the working tree. After each step in turn, the old release
@@ -71,7 +72,7 @@ func (s *Scenario) Allow(field, value string) {
 // The old release has its own form of the repository's commands, of the files of [faultline.Command.Copy], and of the
 // migrations of a database. [faultline.Command.Formerly] gives a command other arguments there.
 func (s *Scenario) UpgradeFrom(revision string) {
-	s.impl().UpgradeFrom(revision)
+	s.impl.UpgradeFrom(revision)
 }
 
 // RollingUpgradeFrom does all that [Scenario.UpgradeFrom] does, and also runs both releases side by
@@ -82,7 +83,7 @@ func (s *Scenario) UpgradeFrom(revision string) {
 // The service needs at least two replicas. Give [Scenario.HTTP] the address of each, or use
 // [Call.Replica] in Go functions. Rollbacks are not tested.
 func (s *Scenario) RollingUpgradeFrom(revision string) {
-	s.impl().RollingUpgradeFrom(revision)
+	s.impl.RollingUpgradeFrom(revision)
 }
 
 // Fake stands in for a service on the internet, such as a payment provider. It serves HTTP and HTTPS under a host name,
@@ -91,12 +92,12 @@ func (s *Scenario) RollingUpgradeFrom(revision string) {
 // Fake also adds a read with that name. The read lists the requests that the fake has received, except for GET, HEAD and
 // OPTIONS. Each path has its own list. Requests to one URL with the same Idempotency-Key count once.
 func (s *Scenario) Fake(host string, handler http.Handler) {
-	s.impl().Fake(host, handler)
+	s.impl.Fake(host, handler)
 }
 
 // IdempotencyKey names a further place for the key with which a fake counts repeated requests once.
 // name is a header, a path into a JSON body, a field of a form, or a parameter of the query.
 // The header Idempotency-Key always counts.
 func (s *Scenario) IdempotencyKey(name string) {
-	s.impl().IdempotencyKey(name)
+	s.impl.IdempotencyKey(name)
 }

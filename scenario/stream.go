@@ -1,6 +1,6 @@
 package scenario
 
-import "github.com/hmdsefi/faultline/scenario/internal/engine"
+import "github.com/hmdsefi/faultline/scenario/internal/script"
 
 // Stream is a subscriber. It subscribes at its place among the steps, stays, and reconnects if its
 // connection ends. While it stays connected, it must get the events of some serial run.
@@ -8,12 +8,14 @@ import "github.com/hmdsefi/faultline/scenario/internal/engine"
 // The search lets the subscriber come, leave and reconnect during the steps. It also lets the
 // subscriber stop reading, or stay idle for a long time. Heartbeats are recognized, and do not
 // count as events.
-type Stream engine.Stream
+type Stream struct {
+	impl *script.Stream
+}
 
 // Stream adds a subscriber to server-sent events or to lines of text, such as JSON. With the header
 // "Upgrade: websocket", it opens a WebSocket and takes each message as an event.
 func (api *API) Stream(request string, headers ...string) *Stream {
-	return (*Stream)(api.impl().Stream(request, headers...))
+	return &Stream{api.impl.Stream(request, headers...)}
 }
 
 // StreamFunc is one connection of a subscriber as Go code, such as a gRPC stream. It passes each
@@ -26,16 +28,16 @@ type StreamFunc func(c *Call, emit func(event any)) error
 
 // Stream adds a subscriber that is a Go function. Reports use its name.
 func (s *Scenario) Stream(name string, f StreamFunc) *Stream {
-	var impl engine.StreamFunc
+	var impl script.StreamFunc
 	if f != nil {
-		impl = func(c *engine.Call, emit func(any)) error { return f(callOf(c), emit) }
+		impl = func(c *script.Call, emit func(any)) error { return f(callOf(c), emit) }
 	}
-	return (*Stream)(s.impl().Stream(name, impl))
+	return &Stream{s.impl.Stream(name, impl)}
 }
 
 // Merged lets the service merge events, such as by sending only its latest state. Only the last
 // event is compared then, and its lists may have further items.
 func (s *Stream) Merged() *Stream {
-	(*engine.Stream)(s).Merged()
+	s.impl.Merged()
 	return s
 }

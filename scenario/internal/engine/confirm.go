@@ -6,33 +6,29 @@ import (
 	"slices"
 
 	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/scenario/internal/judge"
+	"github.com/hmdsefi/faultline/scenario/internal/model"
+	"github.com/hmdsefi/faultline/scenario/internal/play"
 )
 
-// mode says how a run confirms what an earlier run of the same schedule has suspected.
-type mode struct {
-	isPatient     bool // it waits in full, even for a service that polls
-	repeatsFault  bool // see [player.confirmLeak]
-	restartsFirst bool // the restart comes before the remaining steps
-}
-
-// check makes a run of the search, and the follow-up runs that it asks for. The first run that fails is the result.
-func (r *runner) check(c run.Config) *run.Result {
+// Check makes a run of the search, and the follow-up runs that it asks for. The first run that fails is the result.
+func (r *runner) Check(c run.Config) *run.Result {
 	if c.Debugger != nil { // It must see only one run.
-		r.check(withoutObservers(c))
-		return r.checkOnce(c, r.isPatient)
+		r.Check(withoutObservers(c))
+		return r.checkOnce(c, r.IsPatient)
 	}
-	r.mode = mode{}
+	r.Mode = play.Mode{}
 	x := r.checkPatiently(c)
 	if x.System == nil || x.Failure != nil || r.player == nil {
 		return x
 	}
-	first := r.mode
-	for _, r.mode = range r.player.followUps {
+	first := r.Mode
+	for _, r.Mode = range r.player.FollowUps {
 		next := r.checkPatiently(withoutObservers(c))
 		// A written check may not expect the requests with which a run repeats its fault.
-		hasFailed := next.Failure != nil && (r.brokenPromise() != "" || !r.model.hasChecks)
+		hasFailed := next.Failure != nil && (r.brokenPromise() != "" || !r.model.HasChecks)
 		switch {
-		case next.System == nil || r.broken != nil:
+		case next.System == nil || r.references.Broken != nil:
 			return next
 		case hasFailed && (c.Origins != nil || c.Alternatives != nil):
 			return r.checkPatiently(c)
@@ -42,7 +38,7 @@ func (r *runner) check(c run.Config) *run.Result {
 		}
 		addFollowUp(x, next)
 	}
-	r.mode = first
+	r.Mode = first
 	return x
 }
 
@@ -70,7 +66,7 @@ func withoutObservers(c run.Config) run.Config {
 func (r *runner) checkPatiently(c run.Config) *run.Result {
 	x := r.checkOnce(c, false)
 	suspected := r.brokenPromise()
-	if suspected == "" || !r.player.system.hasCutWait {
+	if suspected == "" || !r.player.System.HasCutWait {
 		return x
 	}
 	r.suspicions = append(r.suspicions, suspected)
@@ -81,7 +77,7 @@ func (r *runner) checkPatiently(c run.Config) *run.Result {
 	patient := r.checkOnce(withoutObservers(c), true)
 	switch {
 	case r.brokenPromise() == suspected:
-		r.confirmed[suspected], r.isPatient = patient.Work(), false
+		r.confirmed[suspected], r.IsPatient = patient.Work(), false
 		x.References.SharedWork[suspected] = patient.Work()
 		return x
 	case c.Origins != nil || c.Alternatives != nil:
@@ -100,11 +96,11 @@ func (r *runner) HasConfirmed(suspicion string) bool {
 
 // brokenPromise identifies the failure of the last run. It returns "" if no judge has failed that run.
 func (r *runner) brokenPromise() string {
-	if r.broken != nil || r.player == nil || r.player.failure == nil {
+	if r.references.Broken != nil || r.player == nil || r.player.Failure == nil {
 		return ""
 	}
-	f := r.player.failure
-	if line := r.player.system.struckLine(); line != "" && f.IsLost && !slices.ContainsFunc(f.Fields, r.model.changesLate) {
+	f := r.player.Failure
+	if line := r.player.System.StruckLine(); line != "" && f.IsLost && !slices.ContainsFunc(f.Fields, r.model.ChangesLate) {
 		return fmt.Sprint("a loss at ", line, f.Outage) // No wait brings back what that line has dropped, whoever has called it.
 	}
 	return fmt.Sprint(f.Check(), f.Fields, f.IsLost, f.Outage)
@@ -113,21 +109,41 @@ func (r *runner) brokenPromise() string {
 // checkOnce makes one run that has a verdict. If a judge lacks a reference, checkOnce makes that reference, and may
 // repeat the run. So it does not matter which references a process has made before.
 func (r *runner) checkOnce(c run.Config, isPatient bool) *run.Result {
-	r.isPatient = isPatient
-	for r.broken == nil {
+	r.IsPatient = isPatient
+	for r.references.Broken == nil {
 		x := r.run(c)
 		switch p := r.player; {
 		case x.System == nil || p == nil:
 			return x
-		case p.missing != nil && p.start.wanted != nil:
+		case p.Missing != nil && p.Start.Wanted != nil:
 			r.makeControl(c)
-		case p.missing != nil && p.upgrade != nil:
-			r.addReferencesOf(p.upgrade)
-		case r.confirmGuesses(p):
-			x.Scenario, x.References = p.result(c.Sites)
-			p.addLastRemarks(&x.System.Tally)
+		case p.Missing != nil && r.upgrade != nil:
+			r.upgrades.AddReferencesOf(r.upgrade)
+		case p.ConfirmGuesses(r.references):
+			r.player = p // The reference runs have had players of their own.
+			x.Scenario, x.References = p.Result(c.Sites)
+			p.AddLastRemarks(&x.System.Tally)
 			return x
 		}
 	}
-	return new(*r.broken)
+	return new(*r.references.Broken)
+}
+
+// makeControl makes the control run that the last run has asked for.
+func (r *runner) makeControl(of run.Config) {
+	order, exits := r.player.Start.Wanted, r.player.Start.Exits
+	r.controls.Current = order
+	x := r.run(run.Config{Seed: of.Seed, Replay: of.Replay, Silent: true})
+	r.controls.Current = nil
+	switch {
+	case x.System == nil || x.SetupErr != nil:
+		r.references.Broken = x
+		return
+	case r.isDone: // Otherwise the replicas cannot start in turn either, so no exit is blamed on the race.
+		exits = r.player.Start.Exits
+	}
+	if r.controls.Exits == nil {
+		r.controls.Exits = map[string][]judge.Exit{}
+	}
+	r.controls.Exits[order.Key], r.model.ReferenceWork[order.Key] = exits, model.SharedWork{order.Key: x.Work()}
 }

@@ -1,143 +1,293 @@
 package engine
 
 import (
-	"time"
+	"slices"
 
 	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/scenario/internal/model"
+	"github.com/hmdsefi/faultline/scenario/internal/plan"
+	"github.com/hmdsefi/faultline/scenario/internal/play"
+	"github.com/hmdsefi/faultline/scenario/internal/streams"
+	"github.com/hmdsefi/faultline/scenario/internal/trial"
+	"github.com/hmdsefi/faultline/scenario/internal/upgrade"
 )
 
 // kind is a kind of run.
 type kind struct {
-	// noun is what a pass calls the trials when it counts them. It is empty for trials that a pass does not count.
-	noun noun
+	trial.Kind
+
 	// trials lists what the search tries. It is nil for the runs that seeds and the search of call sites make.
-	trials func(*model) []*trial
+	trials func(*model.Model) []*trial.Trial
 	// runs returns the runs of a trial, the most promising first. It may make reference runs to find them.
-	runs func(*runner, *trial) []plannedRun
+	runs func(*trial.Trial) []trial.Run
 	// moreRuns returns at least one further run, unless a side races with itself. It may be nil. Planning
 	// those runs takes a survey of its own, which waits until the search gets to them.
-	moreRuns func(*runner, *trial) []plannedRun
-	// disturb is the stage of [player.play] that tells the kinds apart.
-	disturb func(*player, attempt)
+	moreRuns func(*trial.Trial) []trial.Run
+	// disturb is the stage of [play.Player.Play] that tells the kinds apart.
+	disturb func(*play.Player, trial.Attempt)
 
-	// check makes a planned run in place of [runner.check]. It may be nil.
-	check func(*runner, run.Config) *run.Result
+	// check makes a planned run in place of [runner.Check]. It may be nil.
+	check func(run.Config) *run.Result
 	// place finds out in which state a trial begins, also for a pin. It may be nil.
-	place func(*runner, *trial)
-
-	// firstTurn is the turn of the search at which its first trials begin.
-	firstTurn int
-	// mostWork is set if one run can take far more work than usual.
-	mostWork time.Duration
-	// overlaps says that two or more things run at once.
-	overlaps bool
-	// endsInAnyState says that no reference knows the state after the disturbance.
-	endsInAnyState bool
-	// watchesCalls says that disturb watches the calls of the servers.
-	watchesCalls bool
-	// isPair says that two steps run at once.
-	isPair bool
+	place func(*trial.Trial)
 }
 
-// noun is the name of one thing and of several.
-type noun struct{ one, many string }
+// kindsOf returns the table of all kinds of runs. The search takes them in this order.
+func kindsOf(p *plan.Planner, u *upgrade.Runner) []*kind {
+	return slices.Concat(
+		serialKinds(),
+		upgradeKinds(u),
+		overlapKinds(p),
+		streamKinds(p),
+		readKinds(p),
+		loadKinds(),
+		jobKinds(p),
+		startKinds(p, u),
+	)
+}
 
-// kinds is the table of all kinds of runs. The search takes them in this order.
-var kinds = []*kind{
-	{disturb: sendInOrder},
-	{trials: failedWatches, runs: oneRun, disturb: sendAndWatch, endsInAnyState: true},
-	{trials: stepsAfterReads, runs: oneRun, disturb: sendAfterReads, endsInAnyState: true},
-	{trials: stepsAfterAStart, runs: oneRun, disturb: sendAfterAStart, endsInAnyState: true},
-	// The schedule of an upgrade lists its requests, so its kinds need no disturbance.
-	{noun: noun{"upgrade", "upgrades"}, trials: upgrades, runs: plainUpgrades, check: checkUpgrade},
-	{noun: noun{"rolling upgrade", "rolling upgrades"}, trials: rollingUpgrades, runs: rollouts, check: checkUpgrade},
-	{
-		noun:   noun{"pair of steps", "pairs of steps"},
-		trials: pairsOfSteps, runs: firstSideHeld, moreRuns: secondSideHeld, disturb: race,
-		place: (*runner).place, overlaps: true, isPair: true,
-	},
-	{
-		noun:   noun{"shutdown beside a step", "shutdowns beside steps"},
-		trials: shutdownsBesideSteps, runs: unheldShutdowns, moreRuns: heldShutdowns, disturb: shutDown,
-	},
-	{
-		noun:   noun{"shutdown beside a job", "shutdowns beside jobs"},
-		trials: shutdownsBesideJobs, runs: unheldShutdowns, moreRuns: heldShutdowns, disturb: shutDown,
-		place: placeFiring, endsInAnyState: true,
-	},
-	{
-		noun:   noun{"subscriber beside a step", "subscribers beside steps"},
-		trials: subscribersBesideSteps, runs: firstSideHeld, moreRuns: secondSideHeld, disturb: race, overlaps: true,
-	},
-	{
-		noun:   noun{"early reconnect", "early reconnects"},
-		trials: reconnects, runs: runsOfReconnect, disturb: reconnectEarly, overlaps: true,
-	},
-	{
-		noun:   noun{"stalled subscriber", "stalled subscribers"},
-		trials: stalledSubscribers, runs: runsOfStall, disturb: stallSubscriber, endsInAnyState: true,
-	},
-	{
-		noun:   noun{"idle subscriber", "idle subscribers"},
-		trials: idleSubscribers, runs: oneRun, disturb: idleAndPublish, endsInAnyState: true,
-	},
-	{
-		noun:   noun{"series of subscribers", "series of subscribers"},
-		trials: departures, runs: smallAndLarge, disturb: comeAndGo, endsInAnyState: true, watchesCalls: true,
-	},
-	{
-		noun:   noun{"read beside a step", "reads beside steps"},
-		trials: readsBesideSteps, runs: firstSideHeld, moreRuns: secondSideHeld, disturb: race, overlaps: true,
-	},
-	{
-		noun:   noun{"pair of reads", "pairs of reads"},
-		trials: pairsOfReads, runs: firstSideHeld, moreRuns: secondSideHeld, disturb: race,
-		overlaps: true,
-	},
-	{
-		noun:   noun{"read with faults", "reads with faults"},
-		trials: struckReads, runs: faultsInRead, disturb: strike,
-	},
-	{
-		noun:   noun{"series of repeats", "series of repeats"},
-		trials: repeatedRequests, runs: smallAndLarge, disturb: sendRepeatedly, endsInAnyState: true, watchesCalls: true,
-	},
-	{
-		noun:   noun{"series of hang-ups", "series of hang-ups"},
-		trials: abandonedRequests, runs: smallAndLarge, disturb: sendAndHangUp, endsInAnyState: true, watchesCalls: true,
-	},
-	{
-		noun:   noun{"burst", "bursts"},
-		trials: bursts, runs: burstSizes, disturb: sendBurst, endsInAnyState: true, overlaps: true, watchesCalls: true,
-	},
-	{
-		noun:   noun{"job beside a step", "jobs beside steps"},
-		trials: jobsBesideSteps, runs: firstSideHeld, moreRuns: secondSideHeld, disturb: race,
-		place: placeFiring, overlaps: true, firstTurn: turnOfPairs,
-	},
-	{
-		noun:   noun{"job with faults", "jobs with faults"},
-		trials: struckJobs, runs: faultsInJob, disturb: strike, place: placeFiring,
-	},
-	{
-		noun:   noun{"long run of the jobs", "long runs of the jobs"},
-		trials: idleService, runs: oneRun, disturb: idle, endsInAnyState: true, mostWork: workForIdling, firstTurn: turnOfPairs,
-	},
-	{
-		noun:   noun{"race of starting replicas", "races of starting replicas"},
-		trials: startRaces, runs: runsOfStartRace, disturb: awaitReplicas, endsInAnyState: true, overlaps: true, watchesCalls: true,
-	},
-	{
-		noun:   noun{"interrupted upgrade", "interrupted upgrades"},
-		trials: interruptedUpgrades, runs: interruptions, check: checkUpgrade,
-	},
-	{
-		noun:   noun{"first process with crashes", "first processes with crashes"},
-		trials: firstProcess, runs: crashesOfFirstProcess, disturb: sendInOrder,
-	},
-	{
-		noun:   noun{"race in the first process", "races in the first process"},
-		trials: racesInFirstProcess, runs: firstSideHeld, disturb: race, overlaps: true, firstTurn: turnOfPairs,
-	},
-	{trials: crashesAtRest, runs: crashAtRest, disturb: sendInOrder},
+// serialKinds send the steps one after the other.
+func serialKinds() []*kind {
+	return []*kind{
+		{disturb: play.SendInOrder},
+		{
+			Kind:    trial.Kind{EndsInAnyState: true},
+			trials:  plan.FailedWatches,
+			runs:    trial.OneRun,
+			disturb: play.SendAndWatch,
+		},
+		{
+			Kind:    trial.Kind{EndsInAnyState: true},
+			trials:  plan.StepsAfterReads,
+			runs:    trial.OneRun,
+			disturb: play.SendAfterReads,
+		},
+		{
+			Kind:    trial.Kind{EndsInAnyState: true},
+			trials:  plan.StepsAfterAStart,
+			runs:    trial.OneRun,
+			disturb: play.SendAfterAStart,
+		},
+	}
+}
+
+// upgradeKinds upgrade without a fault. The schedule of an upgrade lists its requests, so it needs no disturbance.
+func upgradeKinds(u *upgrade.Runner) []*kind {
+	return []*kind{
+		{
+			Kind:   trial.Kind{Singular: "upgrade", Plural: "upgrades"},
+			trials: u.PlainTrials,
+			runs:   u.PlainRuns,
+			check:  u.CheckPlanned,
+		},
+		{
+			Kind:   trial.Kind{Singular: "rolling upgrade", Plural: "rolling upgrades"},
+			trials: u.RollingTrials,
+			runs:   u.RollingRuns,
+			check:  u.CheckPlanned,
+		},
+	}
+}
+
+// overlapKinds let two steps overlap, or a shutdown and the work of a server.
+func overlapKinds(p *plan.Planner) []*kind {
+	return []*kind{
+		{
+			Kind:     trial.Kind{Singular: "pair of steps", Plural: "pairs of steps", Overlaps: true, IsPair: true},
+			trials:   plan.PairsOfSteps,
+			runs:     p.FirstSideHeld,
+			moreRuns: p.SecondSideHeld,
+			disturb:  play.Race,
+			place:    p.PlacePair,
+		},
+		{
+			Kind:     trial.Kind{Singular: "shutdown beside a step", Plural: "shutdowns beside steps"},
+			trials:   plan.ShutdownsBesideSteps,
+			runs:     p.UnheldShutdowns,
+			moreRuns: p.HeldShutdowns,
+			disturb:  play.ShutDown,
+		},
+		{
+			Kind:     trial.Kind{Singular: "shutdown beside a job", Plural: "shutdowns beside jobs", EndsInAnyState: true},
+			trials:   plan.ShutdownsBesideJobs,
+			runs:     p.UnheldShutdowns,
+			moreRuns: p.HeldShutdowns,
+			disturb:  play.ShutDown,
+			place:    p.PlaceFiring,
+		},
+	}
+}
+
+// streamKinds let subscribers leave, reconnect, stall and wait.
+func streamKinds(p *plan.Planner) []*kind {
+	return []*kind{
+		{
+			Kind:     trial.Kind{Singular: "subscriber beside a step", Plural: "subscribers beside steps", Overlaps: true},
+			trials:   streams.SubscribersBesideSteps,
+			runs:     p.FirstSideHeld,
+			moreRuns: p.SecondSideHeld,
+			disturb:  play.Race,
+		},
+		{
+			Kind:    trial.Kind{Singular: "early reconnect", Plural: "early reconnects", Overlaps: true},
+			trials:  streams.Reconnects,
+			runs:    p.RunsOfReconnect,
+			disturb: streams.ReconnectEarly,
+		},
+		{
+			Kind:    trial.Kind{Singular: "stalled subscriber", Plural: "stalled subscribers", EndsInAnyState: true},
+			trials:  streams.StalledSubscribers,
+			runs:    streams.RunsOfStall,
+			disturb: streams.StallSubscriber,
+		},
+		{
+			Kind:    trial.Kind{Singular: "idle subscriber", Plural: "idle subscribers", EndsInAnyState: true},
+			trials:  streams.IdleSubscribers,
+			runs:    trial.OneRun,
+			disturb: streams.IdleAndPublish,
+		},
+		{
+			Kind: trial.Kind{
+				Singular: "series of subscribers", Plural: "series of subscribers",
+				EndsInAnyState: true, WatchesCalls: true,
+			},
+			trials:  streams.Departures,
+			runs:    trial.SmallAndLarge,
+			disturb: streams.ComeAndGo,
+		},
+	}
+}
+
+// readKinds let reads race, and strike them with faults.
+func readKinds(p *plan.Planner) []*kind {
+	return []*kind{
+		{
+			Kind:     trial.Kind{Singular: "read beside a step", Plural: "reads beside steps", Overlaps: true},
+			trials:   plan.ReadsBesideSteps,
+			runs:     p.FirstSideHeld,
+			moreRuns: p.SecondSideHeld,
+			disturb:  play.Race,
+		},
+		{
+			Kind:     trial.Kind{Singular: "pair of reads", Plural: "pairs of reads", Overlaps: true},
+			trials:   plan.PairsOfReads,
+			runs:     p.FirstSideHeld,
+			moreRuns: p.SecondSideHeld,
+			disturb:  play.Race,
+		},
+		{
+			Kind:    trial.Kind{Singular: "read with faults", Plural: "reads with faults"},
+			trials:  plan.StruckReads,
+			runs:    p.FaultsInRead,
+			disturb: play.Strike,
+		},
+	}
+}
+
+// loadKinds send one request many times.
+func loadKinds() []*kind {
+	return []*kind{
+		{
+			Kind: trial.Kind{
+				Singular: "series of repeats", Plural: "series of repeats",
+				EndsInAnyState: true, WatchesCalls: true,
+			},
+			trials:  plan.RepeatedRequests,
+			runs:    trial.SmallAndLarge,
+			disturb: play.SendRepeatedly,
+		},
+		{
+			Kind: trial.Kind{
+				Singular: "series of hang-ups", Plural: "series of hang-ups",
+				EndsInAnyState: true, WatchesCalls: true,
+			},
+			trials:  plan.AbandonedRequests,
+			runs:    trial.SmallAndLarge,
+			disturb: play.SendAndHangUp,
+		},
+		{
+			Kind: trial.Kind{
+				Singular: "burst", Plural: "bursts",
+				EndsInAnyState: true, Overlaps: true, WatchesCalls: true,
+			},
+			trials:  plan.Bursts,
+			runs:    plan.BurstSizes,
+			disturb: play.SendBurst,
+		},
+	}
+}
+
+// jobKinds let jobs race, strike them with faults, and let them run for a long time.
+func jobKinds(p *plan.Planner) []*kind {
+	return []*kind{
+		{
+			Kind: trial.Kind{
+				Singular: "job beside a step", Plural: "jobs beside steps",
+				Overlaps: true, FirstTurn: trial.TurnOfPairs,
+			},
+			trials:   plan.JobsBesideSteps,
+			runs:     p.FirstSideHeld,
+			moreRuns: p.SecondSideHeld,
+			disturb:  play.Race,
+			place:    p.PlaceFiring,
+		},
+		{
+			Kind:    trial.Kind{Singular: "job with faults", Plural: "jobs with faults"},
+			trials:  plan.StruckJobs,
+			runs:    p.FaultsInJob,
+			disturb: play.Strike,
+			place:   p.PlaceFiring,
+		},
+		{
+			Kind: trial.Kind{
+				Singular: "long run of the jobs", Plural: "long runs of the jobs",
+				EndsInAnyState: true, MostWork: model.WorkForIdling, FirstTurn: trial.TurnOfPairs,
+			},
+			trials:  plan.IdleService,
+			runs:    trial.OneRun,
+			disturb: play.Idle,
+		},
+	}
+}
+
+// startKinds disturb a start or the process of the first start, or crash servers that are at rest.
+func startKinds(p *plan.Planner, u *upgrade.Runner) []*kind {
+	return []*kind{
+		{
+			Kind: trial.Kind{
+				Singular: "race of starting replicas", Plural: "races of starting replicas",
+				EndsInAnyState: true, Overlaps: true, WatchesCalls: true,
+			},
+			trials:  plan.StartRaces,
+			runs:    p.RunsOfStartRace,
+			disturb: play.AwaitReplicas,
+		},
+		{
+			Kind:   trial.Kind{Singular: "interrupted upgrade", Plural: "interrupted upgrades"},
+			trials: u.InterruptedTrials,
+			runs:   u.InterruptedRuns,
+			check:  u.CheckPlanned,
+		},
+		{
+			Kind:    trial.Kind{Singular: "first process with crashes", Plural: "first processes with crashes"},
+			trials:  plan.FirstProcess,
+			runs:    p.CrashesOfFirstProcess,
+			disturb: play.SendInOrder,
+		},
+		{
+			Kind: trial.Kind{
+				Singular: "race in the first process", Plural: "races in the first process",
+				Overlaps: true, FirstTurn: trial.TurnOfPairs,
+			},
+			trials:  plan.RacesInFirstProcess,
+			runs:    p.FirstSideHeld,
+			disturb: play.Race,
+		},
+		{trials: plan.CrashesAtRest, runs: p.CrashAtRest, disturb: play.SendInOrder},
+	}
+}
+
+// kindOf returns the row of a trial in that table.
+func (r *runner) kindOf(t *trial.Trial) *kind {
+	return r.kinds[slices.IndexFunc(r.kinds, func(k *kind) bool { return &k.Kind == t.Kind })]
 }

@@ -15,94 +15,102 @@ import (
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
 	"github.com/hmdsefi/faultline/internal/cputime"
-	"github.com/hmdsefi/faultline/internal/previous"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/search"
 	"github.com/hmdsefi/faultline/internal/runner/world"
 	"github.com/hmdsefi/faultline/internal/runner/world/draws"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/scenario/internal/client"
 	"github.com/hmdsefi/faultline/scenario/internal/findings"
 	"github.com/hmdsefi/faultline/scenario/internal/judge"
+	"github.com/hmdsefi/faultline/scenario/internal/learn"
+	"github.com/hmdsefi/faultline/scenario/internal/model"
+	"github.com/hmdsefi/faultline/scenario/internal/plan"
+	"github.com/hmdsefi/faultline/scenario/internal/play"
+	"github.com/hmdsefi/faultline/scenario/internal/reference"
+	"github.com/hmdsefi/faultline/scenario/internal/script"
 	"github.com/hmdsefi/faultline/scenario/internal/shared"
 	"github.com/hmdsefi/faultline/scenario/internal/state"
+	"github.com/hmdsefi/faultline/scenario/internal/strategy"
+	"github.com/hmdsefi/faultline/scenario/internal/system"
+	"github.com/hmdsefi/faultline/scenario/internal/trial"
+	"github.com/hmdsefi/faultline/scenario/internal/upgrade"
 )
 
 // Run implements scenario.Run.
-func Run(t *testing.T, opt faultline.Options, setup func(w *faultline.World, s *Scenario)) {
+func Run(t *testing.T, opt faultline.Options, setup func(w *faultline.World, s *script.Scenario)) {
 	t.Helper()
 	if opt.QuietFor != 0 && opt.QuietFor < time.Second {
 		t.Fatalf("scenario: Options.QuietFor is %v; a scenario needs at least a second for background work", opt.QuietFor)
 	}
-	opt.QuietFor = cmp.Or(opt.QuietFor, defaultSettle)
+	opt.QuietFor = cmp.Or(opt.QuietFor, system.DefaultSettle)
 	opt.Duration = max(opt.Duration, opt.QuietFor+time.Second)
 	opt.ShrinkBudget = cmp.Or(opt.ShrinkBudget, shrinkBudget)
 	opt.KeepGoing = true
-	m := &model{settle: opt.QuietFor, leastFaults: opt.Duration - opt.QuietFor, mostEvents: cmp.Or(opt.MaxEvents/10, eventsToConfirm)}
-	m.referenceWork = map[string]sharedWork{}
+	m := model.New(opt.QuietFor, opt.Duration-opt.QuietFor, cmp.Or(opt.MaxEvents/10, system.EventsToConfirm))
 	store := shared.New(state.ValueTypes()...)
-	r := &runner{opt: opt, setup: setup, model: m, store: store, confirmed: sharedWork{}, progress: progressOf(t)}
+	r := &runner{opt: opt, setup: setup, model: m, store: store, confirmed: model.SharedWork{}, progress: progressOf(t)}
+	r.references = reference.NewRunner(m, r, store)
+	r.planner, r.upgrades = plan.New(m, r.references), upgrade.NewRunner(m, r.references, r)
+	r.kinds, r.plans = kindsOf(r.planner, r.upgrades), map[*trial.Trial]*trialPlan{}
 	faultline.RunKind(t, opt, &findings.Kind{Engine: r}, r.build)
 }
 
 // shrinkBudget is the default for each finding. Most findings have only one fault to begin with.
 const shrinkBudget = 10 * time.Second
 
-// runner gives each run of a test its client, and makes the reference runs that the judges need.
+// runner gives each run of a test its client, and decides which runs a verdict needs.
 type runner struct {
 	opt   faultline.Options
-	setup func(*faultline.World, *Scenario)
-	model *model
+	setup func(*faultline.World, *script.Scenario)
+	model *model.Model
+
+	store      *shared.Store
+	references *reference.Runner
+	planner    *plan.Planner
+	upgrades   *upgrade.Runner
+	kinds      []*kind
+	catalog    trial.Catalog
+	plans      map[*trial.Trial]*trialPlan
 
 	execute       run.Executor
 	deadline      time.Time
-	store         *shared.Store
-	confirmed     sharedWork // of the full waits, by the failures that they have not ended
+	confirmed     model.SharedWork // of the full waits, by the failures that they have not ended
 	progress      *progress
-	releases      []*oldRelease   // of the scenario and of its pins
-	observedWork  time.Duration   // of all reference runs so far
 	referenceRace *kernel.Failure // see run.References.DataRace
 	hasLearned    bool
-	controls      controls
-	broken        *run.Result // a reference run that has hung or has a wrong setup; it stands for all later runs
+	controls      play.Controls
 
 	// These fields are about the current run.
-	variation *variation    // nil unless it is a reference run
-	play      func(*client) // of a reference run
-	accepted  []string      // see run.Config.Excused
-	upgrade   *upgrade      // nil unless the schedule has one
-	player    *player
-	mode
+	variation *reference.Variation // nil unless it is a reference run
+	play      func(*client.Client) // of a reference run
+	accepted  []string             // see run.Config.Excused
+	upgrade   *upgrade.Upgrade     // nil unless the schedule has one
+	player    *play.Player
+	play.Mode
 	isDone bool // the client has finished
 
 	suspicions   []string // see run.References.Suspicions
 	skipsRestart bool     // see run.Config.SkipsRestart
 }
 
-// variation tells one reference run from another.
-type variation struct {
-	from       *previous.Release // nil for the working tree
-	number     int
-	isShifted  bool      // it starts at another time, from empty disks, and with other IDs and ports
-	start      time.Time // replaces that time, unless it is zero
-	isCold     bool      // it starts from empty disks
-	isRecorded bool
-	surveys    bool
-	stalls     []kernel.Choice
-	arrange    func(*system) // ends the setup; may be nil
-}
-
-func (v variation) seed() uint64 { return uint64(v.number) + 1 }
-
-// shift changes each part of a time, from the second to the day.
-const shift = 49*time.Hour + 7*time.Minute + 13*time.Second
-
-// shiftWithinDay is longer than nearly all runs.
-const shiftWithinDay = 3*time.Hour + 7*time.Minute + 13*time.Second
-
 // Strategy implements [findings.Engine].
 func (r *runner) Strategy(baseSeed uint64) search.Trials {
-	return &strategy{model: r.model, baseSeed: baseSeed}
+	return trialSearch{strategy.New(r.model, &r.catalog, baseSeed), r}
+}
+
+// trialSearch is the strategy of the trials, whose claim also covers the upgrades.
+type trialSearch struct {
+	*strategy.Strategy
+	runner *runner
+}
+
+// Claim says what the search has tried, and what the comparison leaves out.
+func (s trialSearch) Claim(c *search.Claim) {
+	if s.Strategy.Claim(c); s.runner.catalog.Trials != nil {
+		s.runner.upgrades.Claim(&c.Trials)
+	}
 }
 
 // Wrap implements [findings.Engine].
@@ -112,7 +120,7 @@ func (r *runner) Wrap(execute run.Executor) run.Executor {
 		r.deadline, r.suspicions = deadline, nil
 		startCPU := r.start()
 		x := r.dispatch(c)
-		r.model.nameTrial(x)
+		r.catalog.NameTrial(x)
 		r.offerStalls(x)
 		x.References.StartCPU, x.References.DataRace = startCPU, r.referenceRace
 		x.References.Suspicions = r.suspicions
@@ -127,7 +135,7 @@ func (r *runner) start() time.Duration {
 	}
 	used := cputime.Used()
 	if err := r.obtainModel(); err != nil {
-		r.broken = &run.Result{SetupErr: err}
+		r.references.Broken = &run.Result{SetupErr: err}
 	}
 	r.hasLearned = true
 	return cputime.Used() - used
@@ -135,48 +143,48 @@ func (r *runner) start() time.Duration {
 
 // dispatch makes a run that the sweep asks for.
 func (r *runner) dispatch(c run.Config) *run.Result {
-	name, isNamed := strings.CutPrefix(c.Sites.Name(), trialPhase)
+	name, isNamed := strings.CutPrefix(c.Sites.Name(), strategy.PhasePrefix)
 	switch {
-	case r.broken != nil || r.model.failure != nil: // the run reports that
+	case r.references.Broken != nil || r.model.Failure != nil: // the run reports that
 	case c.Replay == nil && isNamed:
 		return r.checkTrial(c, name)
-	case isTrial(c.Replay) && !isUpgrade(c.Replay):
-		c.Replay = r.model.withTodaysSteps(c.Replay)
-		a, ok := r.model.attemptIn(c.Replay)
+	case trial.IsIn(c.Replay) && !upgrade.IsIn(c.Replay):
+		c.Replay = r.catalog.WithTodaysSteps(c.Replay)
+		a, ok := r.catalog.AttemptIn(c.Replay)
 		if !ok {
-			return &run.Result{SetupErr: errChangedStep}
+			return &run.Result{SetupErr: trial.ErrChangedStep}
 		}
-		if a.kind.place != nil {
-			a.kind.place(r, a.trial)
+		if k := r.kindOf(a.Trial); k.place != nil {
+			k.place(a.Trial)
 		}
 	}
-	return r.check(c)
+	return r.Check(c)
 }
 
 // checkTrial makes the run of a trial with a name such as "1f0c22ab.7".
 func (r *runner) checkTrial(c run.Config, name string) *run.Result {
 	id, number, _ := strings.Cut(name, ".")
-	i := slices.IndexFunc(r.model.trials, func(t *trial) bool { return t.id() == id })
+	i := slices.IndexFunc(r.catalog.Trials, func(t *trial.Trial) bool { return t.ID() == id })
 	if i < 0 {
-		err := fmt.Errorf("scenario: the steps of the run %s%s have changed; run the test without a seed", trialPhase, name)
+		err := fmt.Errorf("scenario: the steps of the run %s%s have changed; run the test without a seed", strategy.PhasePrefix, name)
 		return &run.Result{SetupErr: err}
 	}
-	t := r.model.trials[i]
+	t := r.catalog.Trials[i]
 	n, _ := strconv.Atoi(number) // artifact.ParseRun has checked it
 	runs, listed := r.runsUpTo(t, n)
-	named := plannedRun{schedule: &fault.Schedule{Seed: variation{}.seed()}}
+	named := trial.Run{Schedule: &fault.Schedule{Seed: reference.UsualSeed}}
 	if len(runs) > 0 {
 		named = runs[min(n, len(runs)-1)] // a fix can remove places
 	}
-	c.Replay, c.Sites = named.schedule, &run.AtSites{Phase: c.Sites.Phase, Step: cmp.Or(named.step, t.name), Suspect: named.suspect}
-	check := t.kind.check
+	c.Replay, c.Sites = named.Schedule, &run.AtSites{Phase: c.Sites.Phase, Step: cmp.Or(named.Step, t.Name), Suspect: named.Suspect}
+	check := r.kindOf(t).check
 	if check == nil {
-		check = (*runner).check
+		check = r.Check
 	}
-	x := check(r, c)
-	if serial, ok := r.failedOrder(t); ok { // The story of that order needs no race.
-		c.Replay, c.Sites.Suspect = serial.schedule, ""
-		x = check(r, c)
+	x := check(c)
+	if serial, ok := r.planner.FailedOrder(t, r.lastFailure()); ok { // The story of that order needs no race.
+		c.Replay, c.Sites.Suspect = serial.Schedule, ""
+		x = check(c)
 	}
 	if listed != nil && x.References.SharedWork != nil {
 		maps.Copy(x.References.SharedWork, listed.work)
@@ -185,14 +193,22 @@ func (r *runner) checkTrial(c run.Config, name string) *run.Result {
 	return x
 }
 
+// lastFailure returns the failure that a judge has found in the last run, or nil.
+func (r *runner) lastFailure() *judge.Failure {
+	if r.player == nil {
+		return nil
+	}
+	return r.player.Failure
+}
+
 func (r *runner) run(c run.Config) *run.Result {
-	u, err := r.upgradeIn(c.Replay)
+	u, err := r.upgrades.UpgradeIn(c.Replay)
 	if err != nil {
 		r.player = nil
 		return &run.Result{SetupErr: err}
 	}
 	if r.upgrade = u; u != nil {
-		c.From = u.from.Release
+		c.From = u.From.Release
 	}
 	if !r.opt.NoCryptoSeed { // a reference run may have drawn from it
 		draws.Reseed(c.Seed)
@@ -202,35 +218,20 @@ func (r *runner) run(c run.Config) *run.Result {
 	x := r.execute(c, r.deadline)
 	r.addWork(c, x)
 	if p := r.player; x.System != nil && p != nil {
-		x.System.Evidence.Exchanges = func() []artifact.Exchange { return findings.Exchanges(p.exchanges()) }
+		x.System.Evidence.Exchanges = func() []artifact.Exchange { return findings.Exchanges(p.Exchanges()) }
 	}
 	return x
 }
 
-// observe makes a reference run, which ends when the client is done. It has no fault.
-func (r *runner) observe(v variation, play func(*client)) *run.Result {
-	if r.broken != nil {
-		return r.broken
-	}
-	c := run.Config{Seed: v.seed(), Replay: &fault.Schedule{Seed: v.seed(), Choices: v.stalls}, Silent: true, ListsVisits: v.surveys}
-	c.From = v.from
-	if v.isShifted || v.isCold {
-		c.Replay.Choices = []kernel.Choice{coldStart}
-	}
-	if v.isRecorded {
-		c.Level, c.Contents = kernel.LevelFull, v.surveys
-	}
-	r.variation, r.play = &v, play
+// RunReference implements [reference.Simulator].
+func (r *runner) RunReference(c run.Config, v *reference.Variation, play func(*client.Client)) *run.Result {
+	r.variation, r.play = v, play
 	x := r.run(c)
-	r.observedWork += x.Work()
 	r.variation, r.play = nil, nil
 	if !r.hasLearned {
 		r.progress.addRun()
 	}
-	switch {
-	case x.System == nil || x.SetupErr != nil:
-		r.broken = x
-	case r.isDone && x.Failure != nil && x.Failure.Kind == kernel.KindMisuse:
+	if x.System != nil && x.SetupErr == nil && r.isDone && x.Failure != nil && x.Failure.Kind == kernel.KindMisuse {
 		x.Failure = nil // the client has stopped it
 	}
 	return x
@@ -246,121 +247,93 @@ func (r *runner) noteDataRace(f *kernel.Failure) (goesOn bool) {
 	return true
 }
 
-// describeFailure returns "" for a run that has passed.
-func describeFailure(x *run.Result) string {
-	switch {
-	case x.SetupErr != nil:
-		return x.SetupErr.Error()
-	case x.Failure != nil:
-		return failure.Headline(x.Failure) + "\n" + x.Failure.Message
-	}
-	return ""
-}
-
 // build fills the world of one run.
 func (r *runner) build(w *faultline.World, parts *world.World) {
 	m := r.model
-	c := &player{client: &client{Scenario: new(Scenario), model: m, system: &system{World: parts}}}
-	play := r.prepare(c)
+	c := &play.Player{Client: client.New(m, parts)}
+	act := r.prepare(c)
 	r.setup(w, c.Scenario)
-	if err := cmp.Or(c.finish(), m.adopt(c.Scenario)); err != nil {
+	if err := cmp.Or(c.Finish(), m.Adopt(c.Scenario)); err != nil {
 		parts.Sim.Misuse(err)
 		return
 	}
-	c.transcribe(parts.Sim)
+	c.Transcribe(parts.Sim)
 	if !parts.Plan.HasRules() {
-		setDefaultFaults(w, c.system)
+		setDefaultFaults(w, c.System)
 	}
-	if err := addFakes(w, parts, c.fakes); err != nil {
+	if err := script.AddFakes(w, parts, c.Fakes); err != nil {
 		parts.Sim.Misuse(fmt.Errorf("scenario: cannot install the certificate of the fakes: %w", err))
 	}
 	if r.variation != nil {
-		r.variation.apply(parts)
+		r.variation.Apply(parts)
 	}
 	if !r.hasLearned {
-		m.rules, m.hasChecks, m.hasSequences = parts.Plan.Rules(), parts.Checks.Any(), parts.Services.CanSkipIDs()
+		m.Rules, m.HasChecks, m.HasSequences = parts.Plan.Rules(), parts.Checks.Any(), parts.Services.CanSkipIDs()
 	}
 	r.arrangeStart(c)
-	c.system.skipsRestart = r.skipsRestart
-	c.spec = new(m.spec)
-	c.spec.Accepted, c.mode = r.accepted, r.mode
-	w.GoClient(customerNode, func(history *faultline.Client) {
+	c.System.SkipsRestart = r.skipsRestart
+	c.Spec = new(m.Spec)
+	c.Spec.Accepted, c.Mode = r.accepted, r.Mode
+	w.GoClient(system.CustomerNode, func(history *faultline.Client) {
 		if history.Node().Boot() > 1 {
-			message := "a fault has restarted the node " + customerNode + "; aim faults at the servers"
-			c.report(&judge.Failure{Promise: "the customer stays up", Message: message})
+			message := "a fault has restarted the node " + system.CustomerNode + "; aim faults at the servers"
+			c.Report(&judge.Failure{Promise: "the customer stays up", Message: message})
 		}
-		c.history = history
-		time.Sleep(moment) // a server without a probe starts meanwhile
-		c.system.begin()
-		c.pools = c.system.pools
-		for _, s := range c.streams {
-			s.begin(c.client)
-		}
-		inSimulator(func() { m.weight = cmp.Or(m.weight, c.system.weight()) })
-		play()
+		c.Begin(history)
+		system.InSimulator(func() { m.Weight = cmp.Or(m.Weight, c.System.Weight()) })
+		act()
 		r.isDone = true
-		if c.isOver() || r.variation != nil {
+		if c.IsOver() || r.variation != nil {
 			select {} // the run is ending, and its story should not end with the customer's exit
 		}
 	})
 	if r.variation != nil && parts.Programs.Runtime != nil {
 		parts.Programs.Runtime.Known = r.noteDataRace
 	}
-	parts.Startup.AfterCrash = c.system.probeSessions
+	parts.Startup.AfterCrash = c.System.ProbeSessions
 	parts.IsBusy = func() bool { return !r.isDone }
 	r.player = c
 }
 
 // prepare sets the phases of the current run, and returns what its client does.
-func (r *runner) prepare(p *player) (play func()) {
-	m, plan := r.model, p.system.Plan
-	a, isOfTrial := m.attemptIn(plan.Replay)
+func (r *runner) prepare(p *play.Player) (act func()) {
+	m, plan := r.model, p.System.Plan
+	a, isOfTrial := r.catalog.AttemptIn(plan.Replay)
 	if !isOfTrial {
-		a.trial = &trial{kind: kinds[0]}
+		a.Trial = &trial.Trial{Kind: &r.kinds[0].Kind}
 	}
-	if r.variation == nil && (a.kind.watchesCalls || r.repeatsFault) {
-		p.system.Sim.OnCall(func(kernel.Site) {}) // only connections that are watched from their start announce calls
+	if r.variation == nil && (a.Kind.WatchesCalls || r.RepeatsFault) {
+		p.System.Sim.OnCall(func(kernel.Site) {}) // only connections that are watched from their start announce calls
 	}
 	switch {
 	case r.variation != nil:
 		const forever = 10 * 365 * 24 * time.Hour // written checks have no deadline before it
-		plan.SetLengths(forever, m.settle)
-		return func() { r.playReference(p.client) }
+		plan.SetLengths(forever, m.Settle)
+		return func() { r.playReference(p.Client) }
 	case r.upgrade != nil && plan.Replay != nil: // a first start has no schedule
-		return r.prepareUpgrade(p, r.upgrade)
+		return r.upgrade.Prepare(p)
 	case isOfTrial:
-		p.system.Sim.ChoicePoint(a.choice().Point).SettleOf(0, a.choice().Of, 1)
-		plan.SetLengths(m.phasesOf(a.trial))
+		p.System.Sim.ChoicePoint(a.Choice().Point).SettleOf(0, a.Choice().Of, 1)
+		plan.SetLengths(trial.PhasesOf(m, a.Trial))
 	case plan.Sites != nil:
-		plan.SetLengths(m.faultPhase()+m.slowJobTime(), m.settle)
+		plan.SetLengths(m.FaultPhase()+m.SlowJobTime(), m.Settle)
 	default:
-		plan.SetLengths(m.faultPhase(), m.settle)
+		plan.SetLengths(m.FaultPhase(), m.Settle)
 	}
-	return func() { p.play(a) }
+	disturb := r.kindOf(a.Trial).disturb
+	return func() { p.Play(a, disturb) }
 }
 
-// apply adapts a world that the setup has filled.
-func (v *variation) apply(parts *world.World) {
-	if !v.start.IsZero() {
-		parts.Sim.SetStart(v.start)
-	} else if v.isShifted {
-		parts.Sim.SetStart(parts.Sim.Start().Add(shift))
-	}
-	if v.surveys {
-		parts.Machines.Injector.WatchCalls()
-	}
-}
-
-func (r *runner) playReference(c *client) {
-	if r.variation.isShifted {
-		c.system.inEvent(func(done func()) {
-			c.system.Services.SkipIDs()
+func (r *runner) playReference(c *client.Client) {
+	if r.variation.IsShifted {
+		c.System.InEvent(func(done func()) {
+			c.System.Services.SkipIDs()
 			done()
 		})
 		skipPort()
 	}
 	r.play(c)
-	c.system.endRun()
+	c.System.EndRun()
 }
 
 // skipPort gives the client's connections other ports, because a service may store the address of its caller.
@@ -372,11 +345,28 @@ func skipPort() {
 
 // setDefaultFaults gives a test its faults. Written checks would take any harm of a file error for
 // a failure, so such a test must ask for file errors.
-func setDefaultFaults(w *faultline.World, s *system) {
+func setDefaultFaults(w *faultline.World, s *system.System) {
 	rules := append(fault.Default(), fault.BadHTTPCalls()...)
-	if s.triesFileErrors = !s.Checks.Any(); s.triesFileErrors {
+	if s.TriesFileErrors = !s.Checks.Any(); s.TriesFileErrors {
 		rules = append(rules, fault.Rule{Kind: fault.FileError, Target: fault.Target{Group: "servers"}, Profiles: []string{"EIO"}})
 		s.Plan.SparedAtStart = []fault.Kind{fault.FileError}
 	}
 	w.Faults(rules)
+}
+
+// arrangeStart ends the setup of each run.
+func (r *runner) arrangeStart(p *play.Player) {
+	m, s := r.model, p.System
+	if !r.hasLearned && s.Upgrade.From == nil {
+		m.Starts = learn.Starts(p.Client)
+	}
+	if s.Plan.Replay == nil { // A seed or a first start has no trial.
+		return
+	}
+	p.Start = play.StartCheck{Controls: &r.controls, Schedule: s.Plan.Replay}
+	if r.variation != nil && r.variation.Arrange != nil {
+		r.variation.Arrange(s)
+	} else if a, ok := r.catalog.AttemptIn(s.Plan.Replay); ok && a.Replicas != nil {
+		p.Start.Ends = trial.DelayReplicas(m, s, a.Replicas, r.controls.Current)
+	}
 }

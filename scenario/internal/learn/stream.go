@@ -1,0 +1,114 @@
+package learn
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/hmdsefi/faultline/scenario/internal/client"
+	"github.com/hmdsefi/faultline/scenario/internal/feed"
+	"github.com/hmdsefi/faultline/scenario/internal/judge"
+	"github.com/hmdsefi/faultline/scenario/internal/model"
+	"github.com/hmdsefi/faultline/scenario/internal/reference"
+	"github.com/hmdsefi/faultline/scenario/internal/script"
+	"github.com/hmdsefi/faultline/scenario/internal/subscriber"
+	"github.com/hmdsefi/faultline/scenario/internal/system"
+)
+
+// learnStreams finds the heartbeats of each stream. They keep coming while nothing happens, and
+// they are alike before and after the steps. If a run fails, the next stage says so.
+func (l *learner) learnStreams() error {
+	if l.Scenario == nil { // The setup has failed.
+		return nil
+	}
+	for _, s := range l.Scenario.Streams {
+		early, late := l.listen(s.Step, nil), l.listen(s.Step, judge.FirstSteps(len(l.Steps)).Steps()[s.Step+1:])
+		if mistake := cmp.Or(early.mistake, late.mistake); mistake != "" {
+			return fmt.Errorf("scenario: %s: %s %s", l.Scenario.Steps[s.Step].Place, s.Name, mistake)
+		}
+		l.Steps[s.Step].Stream = streamModelOf(early, late)
+	}
+	return nil
+}
+
+// listening is what a subscriber has heard during some steps, and in a long wait after them.
+type listening struct {
+	ofSteps     []feed.Event
+	recurring   []feed.Pattern
+	ownsSockets bool
+	hasProtobuf bool
+	mistake     string
+}
+
+// streamModelOf compares the waits before and after the steps. The last step may have ended the stream.
+func streamModelOf(early, late listening) model.Stream {
+	m := model.Stream{OwnsSockets: early.ownsSockets}
+	for _, p := range slices.Concat(early.recurring, late.recurring) {
+		isOther := func(e feed.Event) bool { return !p.Matches(e) }
+		isAlike := func(other feed.Pattern) bool { // A heartbeat beside other events may have their latest number.
+			return other.Matches(p.Example) && (p.HasNumbersOf(other) || slices.ContainsFunc(late.ofSteps, isOther))
+		}
+		switch {
+		case !slices.ContainsFunc(early.recurring, isAlike), late.recurring != nil && !slices.ContainsFunc(late.recurring, isAlike):
+			m.RepeatsState = true
+		case !m.IsHeartbeat(p.Example):
+			m.Heartbeats = append(m.Heartbeats, p)
+		}
+	}
+	if late.hasProtobuf {
+		m.QueuedByGRPC = feed.QueuedByGRPC(late.ofSteps)
+	}
+	return m
+}
+
+// listen subscribes, sends some later steps, and waits.
+func (l *learner) listen(step int, later []int) (heard listening) {
+	l.references.Observe(reference.Variation{}, func(c *client.Client) {
+		var events []feed.Event
+		var times []time.Duration
+		sendSlowly(c, judge.FirstSteps(step).Steps())
+		conn := c.Steps[step].Stream.Connect(c.System, &script.Call{Session: c.Session}, "", func(_ *script.Connection, e feed.Event) {
+			system.InSimulator(func() { events, times = append(events, e), append(times, c.System.Now()) })
+		})
+		time.Sleep(l.Settle)
+		greetings := len(events)
+		sendSlowly(c, later)
+		rest, began := len(events), c.System.Now()
+		c.System.Poll(subscriber.IdleLimit, func() bool { return conn.End != nil })
+		system.InSimulator(func() {
+			heard.ofSteps, heard.recurring = events[greetings:rest], feed.Recurring(events[rest:], times[rest:], c.System.Now()-began)
+		})
+		heard.hasProtobuf = conn.HasProtobuf
+		conn.Close()
+		time.Sleep(l.Settle)
+		isOpen := func(s system.Socket) bool { return !s.IsClosed() }
+		heard.ownsSockets = len(conn.Sockets) > 0 && !slices.ContainsFunc(conn.Sockets, isOpen)
+		if heard.mistake = conn.Mistake; conn.End == nil {
+			heard.mistake = "does not return when the context of its call ends; close its connection then, such as with context.AfterFunc"
+		}
+	})
+	return heard
+}
+
+// delayByStreams restarts the servers again without subscribers, and returns how much faster that is.
+func delayByStreams(c *client.Client) time.Duration {
+	if len(c.Streams) == 0 || c.Model.AfterRestart == nil {
+		return 0
+	}
+	for _, s := range c.Subscribers {
+		s.Leave()
+	}
+	time.Sleep(c.Model.Settle)
+	signaled := c.System.Now()
+	c.System.Restart()
+	return (c.Model.AfterRestart.Stops - (c.System.Now() - signaled)).Round(time.Second)
+}
+
+// sendSlowly sends steps whose pauses are not known yet.
+func sendSlowly(c *client.Client, steps []int) {
+	for _, step := range steps {
+		c.Send(step)
+		time.Sleep(c.Model.Settle)
+	}
+}

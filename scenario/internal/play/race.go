@@ -1,0 +1,87 @@
+package play
+
+import (
+	"slices"
+	"time"
+
+	"github.com/hmdsefi/faultline/scenario/internal/client"
+	"github.com/hmdsefi/faultline/scenario/internal/judge"
+	"github.com/hmdsefi/faultline/scenario/internal/system"
+	"github.com/hmdsefi/faultline/scenario/internal/trial"
+)
+
+// Race lets the two sides of a trial overlap, and waits for their background work.
+func Race(p *Player, a trial.Attempt) {
+	p.racers = trial.Overlap(p.Client, a, func() {})
+	for _, r := range p.racers {
+		p.describeOverlap(a, r)
+		if s := p.SubscriberOf(r.Actor); s != nil && r.Role == judge.RoleStep {
+			s.HasRaced = true
+		}
+	}
+	p.KeepValuesOf(p.racers)
+	for _, r := range p.racers {
+		if r.Overlap != nil {
+			r.Reading = p.ReadingOfOne(r.Index, r.Got)
+		}
+	}
+	if a.IsPair() { // The background work of both steps runs at the same time.
+		time.Sleep(max(p.Model.Steps[a.Sides[0].Index].Pause, p.Model.Steps[a.Sides[1].Index].Pause))
+	} else {
+		p.AwaitWork(a.Sides[0])
+		p.AwaitWork(a.Sides[1])
+	}
+	for _, r := range p.racers {
+		if r.Overlap != nil {
+			r.Overlap.Again = p.RereadFrom(r.From, r.Index)
+		}
+	}
+	p.record.Add(p.racers[0].Op, p.racers[1].Op)
+	p.record.Held, p.record.HasDeadlocked = a.Held(), p.System.Services.HaveDeadlocked()
+}
+
+// describeOverlap records how a read or a job has met its rival.
+func (p *Player) describeOverlap(a trial.Attempt, r client.Racer) {
+	if r.Role == judge.RoleJob {
+		r.Job = &judge.JobRun{Name: p.Model.Jobs[r.Index].Name, Others: p.OtherJobsDue(r.Index)}
+	}
+	if r.Role == judge.RoleRead {
+		hasWaitedForRival := r.Got.Took > p.Model.Reads[r.Index].Took+system.Moment/2
+		r.Overlap = &judge.Overlap{
+			Before:        p.ReadingOfOne(r.Index, r.Got),
+			IsOvertaken:   a.AtOnce || a.Sides[a.Leader] == r.Actor || hasWaitedForRival,
+			IsAfterAnswer: r.IsAfterRival,
+		}
+	}
+}
+
+// lookAsFirstSide also reads with the values of the first side, if a step has raced with itself and
+// a read needs such a value.
+func (p *Player) lookAsFirstSide() {
+	differs := func(name string) bool { return p.racers[0].Got.Saved[name] != p.racers[1].Got.Saved[name] }
+	if p.OtherSession == nil || !p.racers[1].Got.OK() || !slices.ContainsFunc(p.Model.UsedByReads, differs) {
+		return
+	}
+	first := *p.Client
+	first.Session, first.OtherSession = *p.OtherSession, &p.Session
+	p.look(first.Read, nil).IsOtherView = true
+}
+
+// repairRace retries the steps that have failed in a race, and lets its job run again. It reports
+// whether there was anything to do.
+func (p *Player) repairRace() (hasActed bool) {
+	for side := range p.racers {
+		switch r := &p.racers[side]; {
+		case r.Role == judge.RoleJob:
+			p.Perform(r.Actor)
+			p.record.Add(&judge.Op{Move: r.Move})
+			hasActed = true
+		case r.Role == judge.RoleStep && !r.Got.OK():
+			r.Got = p.SendFrom(r.From, r.Index, r.Side)
+			p.record.Add(&judge.Op{Move: r.Move, Answer: &r.Got.Answer, FirstTry: r.Op})
+			p.KeepValuesOf(p.racers)
+			hasActed = true
+		}
+	}
+	return hasActed
+}

@@ -1,0 +1,48 @@
+package upgrade
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/hmdsefi/faultline/internal/runner/report"
+	"github.com/hmdsefi/faultline/scenario/internal/judge"
+	"github.com/hmdsefi/faultline/scenario/internal/model"
+)
+
+// Claim adds to the claim of a search what the upgrades have covered.
+func (r *Runner) Claim(t *report.Trials) {
+	t.Notes = append(t.Notes, r.old.limits()...)
+	t.Warnings = append(t.Warnings, r.old.warnings(t.Runs > 0)...)
+}
+
+// limits says what a pass has upgraded from. o may be nil.
+func (o *OldRelease) limits() []string {
+	if o == nil {
+		return nil
+	}
+	return model.NonEmpty(append([]string{
+		fmt.Sprintf("the upgrades go from %s (commit %.10s) to the working tree", o.Name, o.Commit),
+		model.ListOf("sent only after the upgrade, because "+o.Name+" lacks them", o.refusals),
+	}, o.notes...)...)
+}
+
+// warnings says why the upgrades may test little. o may be nil.
+func (o *OldRelease) warnings(hasSearched bool) []string {
+	if o == nil {
+		return nil
+	}
+	readings := o.quick.Old.Earlier
+	showsStep := func(later *judge.Reading) bool {
+		return !o.quick.Mask.Matches(later.State, readings[0].State) || later.State.Size() > readings[0].State.Size()
+	}
+	switch {
+	case !hasSearched:
+		return []string{"no upgrade was tried"}
+	case o.IsCurrent:
+		return []string{"the working tree is " + o.Name + ", so the upgrade changes nothing"}
+	case !slices.ContainsFunc(readings, showsStep):
+		return []string{"no read sees a step in " + o.Name + ", so an upgrade can lose data unnoticed; " +
+			"add a Read that both releases have"}
+	}
+	return nil
+}
