@@ -61,6 +61,7 @@ func check(w *workspace.Workspace) ([]finding, error) {
 	checkText(w, files, r)
 	for _, f := range tree {
 		checkImports(f, r)
+		checkLayers(f, r)
 		checkKinds(f, r)
 		checkSize(f, r)
 	}

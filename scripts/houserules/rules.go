@@ -10,6 +10,7 @@ type rule struct {
 var rules = []rule{
 	{"direction", "modules import only what the module table allows"},
 	{"internal", "no module imports the internal packages of another"},
+	{"layers", "the packages of scenario/internal import only lower layers"},
 	{"kinds", "the driver and the reports know no kind of test"},
 	{"file-size", "no Go file above 500 lines, unless generated"},
 	{"func-size", "no function above 90 lines"},
