@@ -26,7 +26,7 @@ func FindingsSchema() string { return findingsSchema }
 // TestDir returns the directory below the root that holds the artifacts of a test.
 func TestDir(pkg, test string) string { return filepath.Join(SafeName(pkg), SafeName(test)) }
 
-// Findings is the result of a scenario's search: what it has found, and what it has tried.
+// Findings is the result of a test's search: what it has found, and what it has tried.
 // Its texts come from the program under test, so escape them with [Visible].
 type Findings struct {
 	Format    string `json:"format"`    // [Findings.Encode] sets it

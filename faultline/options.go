@@ -44,7 +44,8 @@ type Options struct {
 	// BaseSeed determines the list of seeds. 0 derives it from the test's name.
 	BaseSeed uint64
 	// KeepGoing continues with the remaining seeds after a failure. Later calls of t.Error
-	// are not detected, because the test is already marked as failed.
+	// are not detected, because the test is already marked as failed. A test that leaves Seeds at 0
+	// goes on after most failures without it.
 	KeepGoing bool
 	// Guide has no effect. The pins of guided runs still reproduce.
 	//

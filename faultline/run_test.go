@@ -430,7 +430,7 @@ func TestShrinks(t *testing.T) {
 		t.Errorf("report.json says that the groups are %+v", g)
 	}
 	files := []string{"causes.mmd", "history.jsonl", "history.min.jsonl", "report.json", "report.min.json", "report.txt", "schedule.json", "schedule.min.json",
-		"spacetime.svg", "timeline.html", "trace.jsonl", "trace.min.jsonl"}
+		"spacetime.svg", "timeline.html", "timeline.txt", "trace.jsonl", "trace.min.jsonl"}
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		t.Fatal(err)

@@ -33,6 +33,9 @@ func TestScenario(t *testing.T) {
 	if s.opt.Seeds == 0 {
 		s.opt.Seeds = 2
 	}
+	if os.Getenv("SCENARIO_HAS_BUDGET") != "" {
+		s.opt.Seeds = 0
+	}
 	if s.opt.Duration == 0 {
 		s.opt.Duration = 2 * time.Second
 	}
@@ -169,7 +172,7 @@ func with(f func(t *testing.T, w *World)) func(*testing.T, *World) {
 func scenarios() map[string]scenario {
 	all := siteScenarios()
 	maps.Copy(all, hintScenarios())
-	for _, part := range []map[string]scenario{panicScenarios(), hangScenarios(), checkScenarios(), stateScenarios(), workerScenarios(), expectScenarios(), programScenarios(), stateOfProgramScenarios()} {
+	for _, part := range []map[string]scenario{findingScenarios(), panicScenarios(), hangScenarios(), checkScenarios(), stateScenarios(), workerScenarios(), expectScenarios(), programScenarios(), stateOfProgramScenarios()} {
 		maps.Copy(all, part)
 	}
 	return all

@@ -32,7 +32,7 @@ type SweepFailures struct {
 	Complete bool     // no other failure has ended the sweep
 	Warnings []string // that the user should see even if the test passes
 	Covered  string   `json:",omitempty"` // what a scenario that passes has tried
-	Review   *Review  `json:",omitempty"` // what a scenario that fails has found
+	Review   *Review  `json:",omitempty"` // what a test that fails has found
 
 	// Headlines says what the new entries accept, by their signatures. It may lack some.
 	Headlines map[string]string `json:",omitempty"`
@@ -41,7 +41,7 @@ type SweepFailures struct {
 	Found    []finding.Excuse `json:",omitempty"` // what --accept must add for that test
 }
 
-// Review has the findings of a scenario, for the summary and the annotations of faultline test.
+// Review has the findings of a test, for the summary and the annotations of faultline test.
 type Review struct {
 	Screen    string // the last screen of the test
 	Findings  []actions.Finding

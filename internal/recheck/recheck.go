@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 )
 
-// FileName is the name of a scenario's list, in the folder that has the test's artifacts.
+// FileName is the name of a test's list, in the folder that has the test's artifacts.
 const FileName = "recheck.json"
 
 const (

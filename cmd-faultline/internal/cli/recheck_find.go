@@ -75,8 +75,8 @@ func (t failedTest) packageIn(scope string) (string, error) {
 	return "", fmt.Errorf("the directory of package %q is not known here; run this in its module", t.Package)
 }
 
-// findingsBelow returns the last findings of each test below a directory. A scenario lists them
-// itself. For other tests, and for a single artifact, the artifacts stand for the findings.
+// findingsBelow returns the last findings of each test below a directory. A test with a page
+// of findings lists them itself. For other tests, and for a single artifact, the artifacts stand for the findings.
 func findingsBelow(dir string) (tests []failedTest, _ error) {
 	root, err := os.OpenRoot(dir)
 	if err != nil {

@@ -21,10 +21,10 @@ const schemaURI = "faultline://schemas/findings"
 // one tool lists the findings and another reads one of them.
 func (b *bridge) addFindings(s *sdk.Server) {
 	addReader[listFindings](b, s, "list_findings",
-		"The findings of each scenario's last search, newest first: their harm, title and source lines, "+
+		"The findings of each test's last search, newest first: their harm, title and source lines, "+
 			"and what was tried. The resource "+schemaURI+" describes the fields.")
 	addReader[readFinding](b, s, "read_finding",
-		"One finding of a scenario: its source code, story and replay command, and the client's requests. "+
+		"One finding: its source code, story and replay command, and the requests of a scenario's client. "+
 			"Its field artifact is the dir for the other tools.")
 
 	const mediaType = "application/schema+json"

@@ -23,7 +23,7 @@ type Config struct {
 
 // instructions are what an agent is told when it connects.
 const instructions = `Failures of deterministic simulation tests (faultline). ` +
-	`For a scenario, start with list_findings and read_finding. For other tests, start with list_failures, then read_story and explain. ` +
+	`Start with list_findings and read_finding. If a test has no findings there, start with list_failures, then read_story and explain. ` +
 	`Form a hypothesis, test it with edit_schedule and replay, pin the failure, fix the code, then recheck. ` +
 	`Answers are about the shrunk run, which has the fewest faults that fail in the same way; set full for the original run. ` +
 	`Each run has its own event numbers. ` +

@@ -39,8 +39,8 @@ func (f *Failed) Replaying(s *fault.Schedule, level kernel.Level) run.Config {
 type Diagnoser interface {
 	// Glance returns what a failed run shows without replays. It returns nil if the failure is to be no finding.
 	Glance(*run.Result) *report.Diagnosis
-	// Diagnose makes replays until it knows whether the ledger covers a failure. If the failure is a finding,
-	// Diagnose also sets its diagnosis.
+	// Diagnose makes replays until it knows whether the ledger covers a failure. It sets the failure's diagnosis
+	// if those replays show more than a glance.
 	Diagnose(try variant.Try, f *Failed, ledger *Ledger) Cover
 }
 

@@ -52,7 +52,7 @@ func (a *attempt) behind() *attempt {
 func (s *Sweep) passAccepted(t *testing.T, a *attempt) {
 	t.Helper()
 	s.Summary.Accepted++
-	if !a.job.ofSites {
+	if a.job.countsAsSeed() {
 		passed := *a.run
 		passed.Failure = nil
 		s.Summary.Add(a.job.pinned, true, report.TotalsOf(&passed))

@@ -34,25 +34,11 @@ func (d *dataRaces) report(t *testing.T) {
 	}
 }
 
-// toldRace returns the reported data race that shares a line with the failure of a run, or nil.
-func (f *findings) toldRace(x *run.Result) *sighting {
-	if len(f.all) == 0 || !failure.IsDataRace(x.Failure) {
-		return nil
-	}
-	glance := f.kind.Glance(x)
-	for _, known := range f.all {
-		if glance != nil && known.isTold && known.Cause.Joins(glance.Cause) {
-			return known
-		}
-	}
-	return nil
-}
-
 // noteRecorded keeps the schedule of a data race for faultline recheck. Other failures get their
 // schedules from their diagnosis.
 func (f *findings) noteRecorded(race *kernel.Failure, full *run.Result) {
 	for _, known := range f.all {
-		if known.failure == race && known.Schedule == nil && full.System != nil {
+		if known.failure == race && known.Schedule == nil && known.Shrunk == nil && full.System != nil {
 			known.Schedule = report.ScheduleOf(full, race)
 		}
 	}

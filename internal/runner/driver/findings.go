@@ -113,6 +113,32 @@ func (f *findings) addTold(a *attempt) {
 	}
 }
 
+// toldBefore returns the sighting whose report also stands for the failure of a run, or nil.
+func (f *findings) toldBefore(x *run.Result) *sighting {
+	if len(f.all) == 0 {
+		return nil
+	}
+	glance := f.kind.Glance(x)
+	for _, known := range f.all {
+		if glance != nil && known.isTold && known.Cause.Joins(glance.Cause) {
+			return known
+		}
+	}
+	return nil
+}
+
+// noteReport keeps what the report of a failure has shown. recorded is that failure after its second run.
+func (f *findings) noteReport(first, recorded *kernel.Failure, told Report) {
+	for _, known := range f.all {
+		if known.failure != first {
+			continue
+		}
+		if known.text = told.Text; told.Diagnosis != nil {
+			known.Diagnosis, known.failure, f.hasNews = *told.Diagnosis, recorded, true
+		}
+	}
+}
+
 // standsFor reports whether another sighting adds only to the number of runs.
 func (s *sighting) standsFor(other *sighting) bool {
 	if s.seed != nil || other.seed != nil || s.isPending != other.isPending {
@@ -173,7 +199,7 @@ func (f *findings) list(groups [][]*sighting) (list []report.Finding) {
 func (f *findings) addMember(members []report.Member, s *sighting) []report.Member {
 	h := s.heading()
 	for i, m := range members {
-		if m.Title == h.Title && m.Damage == h.Damage {
+		if s.IsVague && s.text == "" || m.Title == h.Title && m.When == h.When && m.Damage == h.Damage {
 			members[i].Runs += s.runs
 			return members
 		}

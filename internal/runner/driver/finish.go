@@ -15,8 +15,12 @@ import (
 
 // goesOnAfter reports whether the sweep goes on after a run that has failed. Only a seed can have a setup of its own.
 func (s *Sweep) goesOnAfter(a *attempt) bool {
-	allAreWrong := a.run != nil && a.run.SetupErr != nil && (a.job.ofSites || a.run.IsFinal)
-	return s.Options.KeepGoing && !allAreWrong
+	if a.run == nil {
+		return s.Options.KeepGoing
+	}
+	allAreWrong := a.run.SetupErr != nil && (a.job.ofSites || a.run.IsFinal)
+	isFinding := a.run.IsRepeatable() || a.passed() // A pin passes, and fails by a run near it.
+	return s.Options.KeepGoing && !allAreWrong || s.policy.GoesOnAfterFindings && isFinding
 }
 
 // isTold reports whether the sweep has reported the failure of a run already.
@@ -25,7 +29,7 @@ func (s *Sweep) isTold(a *attempt) bool {
 	if !isRepeatable || s.isUsersOwn(a.job) || a.job.heading != nil {
 		return false
 	}
-	return s.findings.toldRace(a.run) != nil ||
+	return s.findings.toldBefore(a.run) != nil ||
 		s.Summary.Failures.Find(failure.KeyOf(a.run.Failure), string(a.job.faultKind(a.run.Failure))) != nil
 }
 
@@ -33,7 +37,7 @@ func (s *Sweep) isTold(a *attempt) bool {
 func (s *Sweep) countRepeat(t *testing.T, a *attempt) (first string) {
 	t.Helper()
 	s.countFailed(t, a.job, a.run)
-	if told := s.findings.toldRace(a.run); told != nil {
+	if told := s.findings.toldBefore(a.run); told != nil {
 		s.findings.add(a, 1, true)
 		return told.job.name
 	}
@@ -43,7 +47,7 @@ func (s *Sweep) countRepeat(t *testing.T, a *attempt) (first string) {
 // countFailed counts a failed run that gets no report of its own.
 func (s *Sweep) countFailed(t *testing.T, j job, x *run.Result) {
 	t.Helper()
-	if !j.ofSites {
+	if j.countsAsSeed() {
 		s.Summary.Add(false, false, report.TotalsOf(x))
 	}
 	s.hasRepeats = true
@@ -136,12 +140,12 @@ func (s *Sweep) reportRun(t *testing.T, a *attempt) {
 		s.postpone(t, a)
 		return
 	}
-	isFinding := a.run.IsRepeatable() || failure.IsDataRace(a.run.Failure) && !s.isTold(a)
+	isFinding := (a.run.IsRepeatable() || failure.IsDataRace(a.run.Failure)) && !s.isTold(a)
 	if isFinding && a.job.resume == nil {
 		s.findings.addTold(a)
 	}
 	j, r, x := a.job, a.recipe, a.run
-	if x.Failure != nil && !s.Options.KeepGoing {
+	if x.Failure != nil && !s.goesOnAfter(a) {
 		s.workers.close() // no other seed runs, and shrinking needs the processors
 	}
 	switch {

@@ -5,6 +5,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/accept"
 	"github.com/hmdsefi/faultline/internal/runner/pins"
 	"github.com/hmdsefi/faultline/internal/runner/postmortem"
+	"github.com/hmdsefi/faultline/internal/runner/report"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/search"
 	"github.com/hmdsefi/faultline/kernel"
@@ -43,7 +44,10 @@ type Policy struct {
 	IsKnown func(*run.Result) bool
 	// GivesUpSlowSeeds ends the sweep without a failure if a watchdog stops a seed.
 	GivesUpSlowSeeds bool
-	// Postpones tells the findings after the search, when the mildest run of each is known.
+	// GoesOnAfterFindings lets the search go on after a failure that replays can repeat, even without Options.KeepGoing.
+	GoesOnAfterFindings bool
+	// Postpones diagnoses each failed run at once, and tells the findings after the search. Then the mildest run of each
+	// is known.
 	Postpones bool
 	// HasShortSchedules says that a failure needs few runs to shrink. So shrinking is patient, and starts no workers.
 	HasShortSchedules bool
@@ -67,12 +71,15 @@ type Search struct {
 type Report struct {
 	Text      string
 	IsWarning bool // the failure does not fail the test
+
+	Diagnosis *report.Diagnosis // replaces that of its finding, because shrinking has shown more; may be nil
 }
 
 // Ending says how a search has ended.
 type Ending struct {
 	Claim      *search.Claim
 	HasFailed  bool // a run has failed the test
+	IsStopped  bool // a failure has ended the search
 	IsLate     bool // the deadline has ended the search
 	IsWhole    bool // this process has had the list of seeds from its start
 	Enumerates bool // this process has had the systematic runs

@@ -154,10 +154,10 @@ func (l *loop) runHere(t *testing.T, r *search.Run, a *attempt) {
 	a.outcome = search.OutcomeOf(r, a.run)
 }
 
-// diagnose finds the cause of a failure that is to be a finding. If that is accepted, the plan learns of the run behind it.
+// diagnose finds the cause of a failure that is to be told after the search. If that is accepted, the plan learns of the run behind it.
 func (l *loop) diagnose(t *testing.T, r *search.Run, a *attempt) {
 	t.Helper()
-	if !a.run.IsRepeatable() || a.job.nearPin {
+	if !l.policy.Postpones || !a.run.IsRepeatable() || a.job.nearPin {
 		return
 	}
 	glance := l.kind.Glance(a.run)

@@ -90,7 +90,7 @@ func (s *suspect) hasExactly(f *accept.Failed) bool {
 func (s *suspect) resembles(f *accept.Failed) bool {
 	for i, j := range s.jobs {
 		damage := finding.Damage(s.Runs[i].Damage)
-		isAlike := damage == "" || f.Diagnosis != nil && damage.IsLike(f.Diagnosis.Cause.Damage)
+		isAlike := damage == "" || f.Diagnosis == nil || damage.IsLike(f.Diagnosis.Cause.Damage)
 		if isAlike && failsCheck(j.expect, f.Result.Failure) {
 			return true
 		}

@@ -2,18 +2,27 @@ package driver
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 
+	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/recheck"
 )
 
 // saveForRecheck writes the findings of a search beside their artifacts, and lets the summary offer
-// faultline recheck. A search without findings keeps the old list, because it may have been shorter.
+// faultline recheck. A search that passes keeps the old list, because it may have been shorter.
 func (f *findings) saveForRecheck(groups [][]*sighting) {
-	if len(groups) == 0 || f.Reporter.Artifacts == "off" || !f.Env.OwnSeeds() || f.Env.From != nil {
+	if f.Reporter.Artifacts == "off" || !f.Env.OwnSeeds() || f.Env.From != nil {
+		return
+	}
+	path := filepath.Join(f.artifactsOfTest(), recheck.FileName)
+	if len(groups) == 0 {
+		if len(f.Summary.Failures) > 0 { // their artifacts stand for the findings now
+			_ = os.Remove(path) // it may not exist
+		}
 		return
 	}
 	list := recheck.List{Package: f.Test.Package, Test: f.Test.Name, Invocation: recheck.Invocation(*f.Test.Recorded())}
@@ -24,7 +33,7 @@ func (f *findings) saveForRecheck(groups [][]*sighting) {
 		list.Findings = append(list.Findings, recheck.Finding{Title: other.Message})
 	}
 	f.Summary.Recheck = ""
-	if list.Write(filepath.Join(f.artifactsOfTest(), recheck.FileName)) == nil { // the artifacts report the same error
+	if list.Write(path) == nil { // the artifacts report the same error
 		f.Summary.Recheck = f.recheckCommand()
 	}
 }
@@ -43,20 +52,23 @@ func (f *findings) toRecheck(group []*sighting) recheck.Finding {
 	isListed := map[string]bool{}
 	for _, s := range group {
 		causes = append(causes, s.Cause)
-		if s.Schedule == nil {
+		schedules := slices.DeleteFunc([]*fault.Schedule{s.Shrunk, s.Schedule}, func(s *fault.Schedule) bool { return s == nil })
+		if len(schedules) == 0 {
 			continue
 		}
-		key := fmt.Sprint(s.Schedule.Expect.Check, s.Cause.Damage, s.Cause.Trigger)
-		keys := []string{key, key + s.Location.At.Place}
+		key := fmt.Sprint(schedules[0].Expect.Check, s.Cause.Damage, s.Cause.Trigger)
+		keys := []string{key, key + s.Location.At.Place + s.heading().When}
 		if isListed[keys[1]] || isListed[key] && !s.job.ofSites { // a seed adds only needless faults
 			continue
 		}
 		isListed[keys[0]], isListed[keys[1]] = true, true
-		listed.Runs = append(listed.Runs, recheck.Run{
-			Schedule: s.Schedule.Encode(),
-			Damage:   string(s.Cause.Damage),
-			IsRepeat: slices.ContainsFunc(listed.Runs, func(r recheck.Run) bool { return r.Damage == string(s.Cause.Damage) }),
-		})
+		for _, schedule := range schedules {
+			listed.Runs = append(listed.Runs, recheck.Run{
+				Schedule: schedule.Encode(),
+				Damage:   string(s.Cause.Damage),
+				IsRepeat: slices.ContainsFunc(listed.Runs, func(r recheck.Run) bool { return r.Damage == string(s.Cause.Damage) }),
+			})
+		}
 	}
 	for _, c := range finding.Entries(causes) {
 		listed.Causes = append(listed.Causes, c.Signature(f.Test.Name))

@@ -29,7 +29,7 @@ func (s *Sweep) results(t *testing.T, j job, x *run.Result) {
 	if s.Env.From != nil && s.Summary.NewlyMet { // a campaign may kill this process and still count its seeds
 		s.saveCoverage(t)
 	}
-	if s.Env.Results == "" {
+	if s.Env.Results == "" || j.isBehind { // its seed has a line already
 		return
 	}
 	line := protocol.Result{

@@ -36,16 +36,15 @@ func (s *Sweep) pass(t *testing.T, j job, x *run.Result) {
 func (s *Sweep) fail(t *testing.T, j job, r run.Config, x *run.Result) {
 	t.Helper()
 	defer s.Reporter.ShowPanics(t)
-	c := s.runner.caseOf(t, j, r)
+	c, first := s.runner.caseOf(t, j, r), x.Failure // recording can replace the failure
 	full := postmortem.Record(c.Runner, r, x)
 	if s.isKnown(x) { // two runs differ, as is known
 		return
 	}
-	s.findings.noteRecorded(x.Failure, full)
 	if j.replay != nil && full.System != nil && !j.nearPin && !j.search {
 		t.Log("faultline: " + replayed(j.replay, full))
 	}
-	if !j.ofSites {
+	if j.countsAsSeed() {
 		s.Summary.Add(j.pinned, false, report.TotalsOf(full))
 	}
 	if j.resume != nil {
@@ -56,8 +55,8 @@ func (s *Sweep) fail(t *testing.T, j job, r run.Config, x *run.Result) {
 		}
 		return
 	}
-	if first := s.count(j, x.Failure); first != "" {
-		c.NotShrunk = "it is the same failure as in " + first
+	if subtest := s.count(j, x.Failure); subtest != "" {
+		c.NotShrunk = "it is the same failure as in " + subtest
 	}
 	told := s.kind.Explain(s.explainer, c, full, x.Failure)
 	s.reports++
@@ -65,6 +64,8 @@ func (s *Sweep) fail(t *testing.T, j job, r run.Config, x *run.Result) {
 	if !told.IsWarning {
 		t.Fail()
 	}
+	s.findings.noteReport(first, x.Failure, told)
+	s.findings.noteRecorded(x.Failure, full)
 	s.results(t, j, x)
 }
 

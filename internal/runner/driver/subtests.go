@@ -41,7 +41,7 @@ func (l *loop) runAll() {
 		case countedSubtests[r.Kind] != "":
 			hasBegun[r.Kind] = true
 			l.runShared(countedSubtests[r.Kind], r.Kind, l.concludeAtSite)
-		case (passed || l.sweep.hasRepeats) && l.sharesSubtest(r): // after a failure the next seed may well need a subtest
+		case (passed || l.sweep.hasRepeats || l.policy.GoesOnAfterFindings) && l.sharesSubtest(r): // after a failure the next seed may well need a subtest
 			passed = l.runSeeds()
 		default:
 			passed = l.runAlone(r)
@@ -121,7 +121,7 @@ func (l *loop) runShared(name string, kind search.Kind, conclude func(*testing.T
 // runSeeds runs seeds up to the first new failure, which gets a subtest of its own. It reports whether there was none.
 func (l *loop) runSeeds() bool {
 	l.T.Helper()
-	var failed *attempt
+	var failed, hidden *attempt
 	l.runShared(seedsSubtest, search.Random, func(t *testing.T, _ *search.Run, a *attempt) bool {
 		t.Helper()
 		switch {
@@ -129,12 +129,18 @@ func (l *loop) runSeeds() bool {
 			l.conclude(t, a)
 		case l.sweep.isTold(a):
 			l.sweep.countRepeat(t, a)
+			hidden = l.sweep.lookBehind(t, a)
 			l.learn(a)
 		default:
 			failed = a
 		}
-		return failed == nil
+		return failed == nil && hidden == nil
 	})
+	if hidden != nil {
+		passed := l.T.Run(hidden.job.name, func(t *testing.T) { l.sweep.finish(t, hidden) })
+		l.isOver = !passed && !l.sweep.goesOnAfter(hidden)
+		return passed
+	}
 	return failed == nil || l.concludeApart(l.T, failed)
 }
 

@@ -137,7 +137,14 @@ func (s *Sweep) Run() (unavailable *run.SkipError) {
 	s.findings.tellAll()
 	s.runner.dataRaces.report(s.T)
 	s.logSeedCount()
-	end := Ending{Claim: l.plan.Claim(), HasFailed: s.T.Failed(), IsLate: s.late, IsWhole: s.jobs.whole, Enumerates: s.jobs.enumerates}
+	end := Ending{
+		Claim:      l.plan.Claim(),
+		HasFailed:  s.T.Failed(),
+		IsStopped:  l.isOver || s.T.Failed() && gotest.FailsFast(),
+		IsLate:     s.late,
+		IsWhole:    s.jobs.whole,
+		Enumerates: s.jobs.enumerates,
+	}
 	s.Summary.Sites = end.Claim.Sites
 	s.reportStalePins()
 	s.kind.Summarize(end)

@@ -104,7 +104,7 @@ func (s *causeSearch) noteCrashes(harms []fault.Harm) {
 }
 
 func withoutHits(s *fault.Schedule) *fault.Schedule {
-	isNoHit := func(c kernel.Choice) bool { return faultOfHit(c).Kind == "" }
+	isNoHit := func(c kernel.Choice) bool { return FaultOfHit(c).Kind == "" }
 	return variant.WithoutChoices(s, slices.DeleteFunc(slices.Clone(s.Choices), isNoHit))
 }
 

@@ -15,8 +15,8 @@ import (
 // A fault with a rate hits single messages or disk operations. A schedule has each hit as a choice, and a replay repeats
 // the hits even without the fault. So they are removed and located on their own.
 
-// faultOfHit returns the kind and the nodes of a choice that is a hit. The kind is empty for other choices.
-func faultOfHit(c kernel.Choice) fault.Fault {
+// FaultOfHit returns the kind and the nodes of a choice that is a hit. The kind is empty for other choices.
+func FaultOfHit(c kernel.Choice) fault.Fault {
 	area, rest, _ := strings.Cut(c.Point, "/")
 	nodes, what, _ := strings.Cut(rest, "/")
 	switch kind := fault.Kind(what); {
@@ -37,7 +37,7 @@ func faultOfHit(c kernel.Choice) fault.Fault {
 func (s *causeSearch) neededHits() (needed []neededFault) {
 	byKind := map[fault.Kind][]kernel.Choice{}
 	for _, c := range s.schedule.Choices {
-		if kind := faultOfHit(c).Kind; kind != "" {
+		if kind := FaultOfHit(c).Kind; kind != "" {
 			byKind[kind] = append(byKind[kind], c)
 		}
 	}
@@ -59,7 +59,7 @@ func (s *causeSearch) neededHits() (needed []neededFault) {
 
 // locateHit finds the place of a hit, and the other hits at that place.
 func (s *causeSearch) locateHit(hit kernel.Choice, all []kernel.Choice) neededFault {
-	f := neededFault{Fault: faultOfHit(hit)}
+	f := neededFault{Fault: FaultOfHit(hit)}
 	calls := moments(s.recorded.Moments(f.Nodes))
 	placeOfHit := func(c kernel.Choice) string {
 		if strings.HasPrefix(c.Point, "code/") { // its name says where it is

@@ -64,7 +64,11 @@ type Case struct {
 
 // Explain examines the failure of a recorded run, and returns its text.
 func (ex *Explainer) Explain(c Case, full *run.Result, f *kernel.Failure) string {
-	e := ex.Examine(c, full, f)
+	return ex.FailureText(ex.Examine(c, full, f), full, f)
+}
+
+// FailureText returns the usual text of a failure.
+func (ex *Explainer) FailureText(e Examined, full *run.Result, f *kernel.Failure) string {
 	return ex.Text(e, f, func() string { return ex.Reporter.FailureText(e.Job, full, f, e.Saved, e.Shrunk, e.NotShrunk) })
 }
 

@@ -232,13 +232,17 @@ func shrunkReport(s *shrinker.Result, r *artifact.Report) *artifact.Shrunk {
 	return out
 }
 
-// writeViews adds the page, and the story as a sequence diagram. The error says why one is missing.
+// writeViews adds the timeline as text and as a page, and the story as a sequence diagram. The error says why one is missing.
 func writeViews(w *artifact.Writer, a *artifact.Artifact) error {
 	write := func(name string, data []byte, err error) error {
 		if err != nil {
 			return err
 		}
 		return w.View(name, data)
+	}
+	events, err := timeline.Text(a, timeline.Options{})
+	if err = write(artifact.TimelineFile, events, err); err != nil {
+		return err
 	}
 	picture, err := timeline.SpaceTime(a, 0)
 	if err = write(artifact.SpaceFile, picture, err); err != nil {

@@ -13,9 +13,15 @@ type Diagnosis struct {
 	Cause    finding.Cause    // groups the failure with others
 	Location finding.Location // lacks its sources
 	Schedule *fault.Schedule  // leads to the failure; nil if no replay has failed alike
+	Shrunk   *fault.Schedule  // the smallest such schedule; may be nil
 
 	// Symptoms is equal for runs with one fault whose replays would show the same cause. It may be empty.
 	Symptoms string
+	// IsVague says that the run shows nothing but its failure, so it adds only to the number of a finding's runs.
+	IsVague bool
+	// Without returns the schedule of another run with this cause, without the faults that the cause needs. It removes
+	// those that have fired, and maybe also the later ones. It returns nil if there are none, and it may be nil.
+	Without func(s *fault.Schedule, alsoLater bool) *fault.Schedule
 	// Describe returns the words for a failure that has this cause.
 	Describe func(*kernel.Failure) Heading
 }

@@ -22,6 +22,7 @@ type Heading struct {
 	Location finding.Location
 	Trigger  finding.Trigger
 	Title    string
+	When     string // names the faults in place of the trigger, such as "after kill on n1"; may be empty
 	Replaces string // the first line of the failure's message, if the title says it in other words
 	Advice   string // what to change; may be empty
 	IsBrief  bool   // the advice says it all, so only the artifact has the story
@@ -30,7 +31,19 @@ type Heading struct {
 }
 
 // String is like "race: two POST /pay at once leave total too low in GET /cart".
-func (h Heading) String() string { return h.Trigger.String() + ": " + artifact.Visible(h.Title) }
+func (h Heading) String() string {
+	if h.When != "" {
+		return artifact.Visible(h.titleWithFaults())
+	}
+	return h.Trigger.String() + ": " + artifact.Visible(h.Title)
+}
+
+func (h Heading) titleWithFaults() string {
+	if h.When == "" {
+		return h.Title
+	}
+	return h.Title + ", " + h.When
+}
 
 func (h Heading) harm() string { return cmp.Or(string(h.Damage), "failure") }
 
@@ -67,7 +80,7 @@ func (f *Finding) Text(number int, text string) string {
 	}
 	b.WriteString(strings.TrimPrefix(text, textPrefix))
 	for _, m := range f.Members[1:] {
-		fmt.Fprintf(&b, "also: %s (%s)\n", artifact.Visible(m.Title), m.Subtest)
+		fmt.Fprintf(&b, "also: %s (%s)\n", artifact.Visible(m.titleWithFaults()), m.Subtest)
 	}
 	return b.String()
 }

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -116,8 +117,8 @@ func (rep *Reporter) overview(s *Summary) *artifact.Findings {
 func (f *Finding) record() artifact.Finding {
 	record := artifact.Finding{
 		Harm:      f.harm(),
-		Title:     f.Title,
-		Trigger:   f.Trigger.String(),
+		Title:     f.titleWithFaults(),
+		Trigger:   cmp.Or(f.When, f.Trigger.String()),
 		Locations: locationsOf(f.Location),
 		Runs:      f.runs(),
 		Advice:    f.Advice,

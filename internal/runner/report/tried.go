@@ -38,7 +38,7 @@ func (s *Summary) verdict() string {
 }
 
 func (s *Summary) allRuns() int {
-	return s.Runs + s.NearPins - s.SharedRuns + s.Sites.Runs() + s.Trials.Runs
+	return s.Runs + s.NearPins - s.SharedRuns + s.Behind + s.Sites.Runs() + s.Trials.Runs
 }
 
 // runsLeft returns how many more runs the search is known to need.

@@ -6,19 +6,15 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/driver"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/pins"
-	"github.com/hmdsefi/faultline/internal/runner/postmortem"
-	"github.com/hmdsefi/faultline/internal/runner/report"
-	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/search"
 	"github.com/hmdsefi/faultline/internal/runner/variant"
-	"github.com/hmdsefi/faultline/kernel"
 )
 
 // Kind is the [driver.Kind] of such a test. Each sweep needs a new value. Other kinds of system can embed it.
 type Kind struct {
 	Sweep *driver.Sweep // Prepare sets it
 
-	// HasOverview gives the findings a last screen, a page and a JSON file.
+	// HasOverview makes failures findings, which get a last screen, a page and a JSON file.
 	HasOverview bool
 
 	accepted *accept.Ledger
@@ -29,7 +25,15 @@ func (k *Kind) Prepare(s *driver.Sweep) (_ driver.Policy, err error) {
 	k.Sweep = s
 	k.accepted, err = accept.Read(s.Test)
 	wantsSites := s.Env.Sites != env.SitesOff && s.SeedCount() >= search.LeastSeeds
-	return driver.Policy{Enumerates: wantsSites || s.Env.OnlySites(), Accepted: k.accepted}, err
+	hasBudget := s.Env.OwnSeeds() && (s.HasDefaultSeeds || s.IsEndless())
+	mustStop := s.Env.KeepGoing != nil && !*s.Env.KeepGoing
+	k.HasOverview = hasBudget && !mustStop
+	policy := driver.Policy{
+		Enumerates:          wantsSites || s.Env.OnlySites(),
+		Accepted:            k.accepted,
+		GoesOnAfterFindings: k.HasOverview,
+	}
+	return policy, err
 }
 
 // Plan implements [driver.Kind].
@@ -42,15 +46,7 @@ func (*Kind) Near(r pins.Recorded) []pins.Nearby {
 	return append(r.AtNearbyCalls(), r.AtTodaysCalls()...)
 }
 
-// Glance implements [driver.Kind].
-func (*Kind) Glance(*run.Result) *report.Diagnosis { return nil }
-
 // Diagnose implements [driver.Kind].
 func (*Kind) Diagnose(try variant.Try, f *accept.Failed, ledger *accept.Ledger) accept.Cover {
 	return ledger.CoverByFaults(try, f, accept.Terms{})
-}
-
-// Explain implements [driver.Kind].
-func (*Kind) Explain(ex *postmortem.Explainer, c postmortem.Case, full *run.Result, f *kernel.Failure) driver.Report {
-	return driver.Report{Text: ex.Explain(c, full, f)}
 }

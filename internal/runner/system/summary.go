@@ -16,7 +16,10 @@ import (
 // Summarize implements [driver.Kind].
 func (k *Kind) Summarize(end driver.Ending) {
 	k.Sweep.T.Helper()
-	if left := end.Claim.All; end.Enumerates && left.Runs > 0 {
+	switch left := end.Claim.All; {
+	case k.HasOverview && end.IsStopped:
+		k.Sweep.Summary.Finish = "the search stopped at a failure"
+	case end.Enumerates && left.Runs > 0:
 		k.Sweep.Summary.Finish = k.HowToFinish(end, left, "the search")
 	}
 	k.Publish(end)

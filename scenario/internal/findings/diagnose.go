@@ -41,7 +41,7 @@ func newInquiry(failed accept.Failed) *inquiry {
 
 // diagnosis returns what is known, without the run.
 func (f *inquiry) diagnosis() *report.Diagnosis {
-	return &report.Diagnosis{Cause: f.Cause, Location: f.Location, Schedule: f.Schedule, Describe: f.facts.heading}
+	return &report.Diagnosis{Cause: f.Cause, Location: f.Location, Schedule: f.Schedule, Describe: f.heading}
 }
 
 // Glance implements [driver.Kind].

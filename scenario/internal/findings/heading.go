@@ -54,11 +54,11 @@ func (s facts) heading(f *kernel.Failure) report.Heading {
 }
 
 // Explain implements [driver.Kind].
-func (k *Kind) Explain(ex *postmortem.Explainer, c postmortem.Case, full *run.Result, f *kernel.Failure) driver.Report {
+func (*Kind) Explain(ex *postmortem.Explainer, c postmortem.Case, full *run.Result, f *kernel.Failure) driver.Report {
 	if h := c.Heading; h != nil {
 		ex.Reporter.Contain("leaving out the restart", func() { h.Story.NeedsRestart = needsRestart(c, full, f) })
 	}
-	return k.Kind.Explain(ex, c, full, f)
+	return driver.Report{Text: ex.Explain(c, full, f)}
 }
 
 // needsRestart reports whether the failure of a scenario ends or changes without the scenario's clean restart.

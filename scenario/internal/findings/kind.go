@@ -50,7 +50,7 @@ var nodeNames = run.NodeNames{"customer": "client"}
 func (k *Kind) Prepare(s *driver.Sweep) (driver.Policy, error) {
 	policy, err := k.Kind.Prepare(s)
 	policy.References, policy.Postpones, policy.HasShortSchedules = k.Engine, true, true
-	k.HasOverview = true
+	k.HasOverview, policy.GoesOnAfterFindings = true, false // Options.KeepGoing decides
 
 	execute := k.Engine.Wrap(s.Options.Execute)
 	s.Options.Execute = func(c run.Config, deadline time.Time) *run.Result { return forReports(execute(c, deadline)) }

@@ -9,6 +9,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/system"
 	"github.com/hmdsefi/faultline/internal/runner/variant"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
@@ -136,19 +137,5 @@ func damageOf(f *kernel.Failure) finding.Damage {
 	if b := failure.KeyOf(f).Breach; b != nil {
 		return finding.Damage(b.Damage)
 	}
-	switch f.Kind {
-	case kernel.KindPanic:
-		return finding.Panic
-	case simgo.KindRace:
-		return finding.RacyAccess
-	case failure.KindDeadlock:
-		return finding.Deadlocked
-	case simgo.KindLeak:
-		return finding.Leaked
-	case failure.KindStartup:
-		return finding.FailedStart
-	case simgo.KindLoop, simgo.KindRealIO, failure.KindTimeout, failure.KindLimit:
-		return finding.Hung
-	}
-	return finding.FailedCheck
+	return system.DamageOf(f)
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/source"
+	"github.com/hmdsefi/faultline/internal/runner/system"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/kernel/fact"
 )
@@ -30,7 +31,7 @@ func lastStrike(x *run.Result) (last strike, ok bool) {
 			continue
 		}
 		last, ok = strike{at: at}, true
-		last.endsCaller = triggerOf(f.Kind) >= finding.Kill && slices.Contains(f.Nodes, place.Node)
+		last.endsCaller = system.TriggerOf(f.Kind) >= finding.Kill && slices.Contains(f.Nodes, place.Node)
 		isClient := failure.KeyOf(x.Failure).Breach != nil && place.Node == x.Failure.Node
 		if !isClient && place.Op != kernel.OpAnswer {
 			last.stack = place.Lines

@@ -9,23 +9,11 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/choice"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/system"
 	"github.com/hmdsefi/faultline/internal/runner/variant"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
 )
-
-// triggerOf returns how harsh a kind of fault is.
-func triggerOf(kind fault.Kind) finding.Trigger {
-	switch info, _ := kind.Info(); {
-	case info.Effects&(fault.CutsPower|fault.CutsPowerAgain|fault.DamagesFiles) != 0:
-		return finding.PowerLoss
-	case kind == fault.Pause, kind == fault.SlowNode:
-		return finding.FailedCall
-	case info.Area == fault.AreaProcess, kind == fault.ClockStepDown:
-		return finding.Kill
-	}
-	return finding.FailedCall
-}
 
 // harshest returns the trigger of a failure if it needs all faults of its run.
 func harshest(x *run.Result) finding.Trigger {
@@ -40,7 +28,7 @@ func harshest(x *run.Result) finding.Trigger {
 	trigger := finding.NoFault
 	for _, f := range x.System.Injector.Faults() {
 		if f.Outcome == fault.Fired {
-			trigger = max(trigger, triggerOf(f.Kind))
+			trigger = max(trigger, system.TriggerOf(f.Kind))
 		}
 	}
 	return trigger
@@ -57,7 +45,7 @@ func triggerOfSignal(f *kernel.Failure) finding.Trigger {
 // only returns a schedule with the faults that have fired and whose triggers are wanted. Lost messages and stalls count
 // as failed calls.
 func only(s *fault.Schedule, isWanted func(finding.Trigger) bool) *fault.Schedule {
-	part := variant.WithoutFaults(s, func(f fault.Fault) bool { return !isWanted(triggerOf(f.Kind)) })
+	part := variant.WithoutFaults(s, func(f fault.Fault) bool { return !isWanted(system.TriggerOf(f.Kind)) })
 	if !isWanted(finding.FailedCall) {
 		part.Choices = slices.DeleteFunc(slices.Clone(s.Choices), disturbs)
 	}

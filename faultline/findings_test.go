@@ -1,0 +1,114 @@
+package faultline
+
+import (
+	"encoding/json"
+	"errors"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/recheck"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+func findingScenarios() map[string]scenario {
+	// The server fails soon after each restart, and that hides a failure near the end of the run.
+	twoBugs := func(_ *testing.T, w *World) {
+		w.Server("n1", Main(func(n *Node, p *kernel.Proc) {
+			if n.Boot() > 1 && os.Getenv("FIXED") == "" {
+				w.Fail("durable", "boot %d has forgotten the count", n.Boot())
+			}
+			p.Sleep(time.Hour)
+		}))
+		w.Sim().After(1900*time.Millisecond, func() { w.Fail("late", "the lease has run out") })
+		w.Faults(fault.Rules{{
+			Kind:   fault.Kill,
+			Every:  20 * time.Millisecond,
+			For:    fault.Span{Min: time.Millisecond, Max: time.Millisecond},
+			Target: fault.Target{Group: "servers"},
+		}})
+	}
+	return map[string]scenario{"two-bugs": {setup: twoBugs}}
+}
+
+// runWithBudget runs a scenario without a number of seeds.
+func runWithBudget(t *testing.T, name string, env ...string) *outcome {
+	t.Helper()
+	args := []string{"-test.run=^TestScenario$", "-test.v=false"}
+	return runScenarioArgs(t, name, args, append(env, "SCENARIO_HAS_BUDGET=1", "FAULTLINE_BUDGET=5ms")...)
+}
+
+// findings reads the JSON file beside the page that the output names.
+func (o *outcome) findings(t *testing.T) (all artifact.Findings, dir string) {
+	t.Helper()
+	m := regexp.MustCompile(`(?m)^ *report: (.*)/index.html$`).FindStringSubmatch(o.text)
+	if m == nil {
+		t.Fatalf("the output names no page:\n%s", o.text)
+	}
+	data, err := os.ReadFile(filepath.Join(m[1], artifact.FindingsFile))
+	if err = errors.Join(err, json.Unmarshal(data, &all)); err != nil {
+		t.Fatal(err)
+	}
+	return all, m[1]
+}
+
+func TestBudgetFindsTheBugBehindAFrequentBug(t *testing.T) {
+	t.Parallel()
+	o := runWithBudget(t, "two-bugs")
+	o.wants(t, "2 findings in ", "_with_fewer_faults", "late: the lease has run out, without faults",
+		"durable: boot 2 has forgotten the count, after kill on n1")
+	if n := strings.Count(o.text, "artifact: "); n != 2 {
+		t.Errorf("%d failures have a report, want one for each bug:\n%s", n, o.text)
+	}
+	all, dir := o.findings(t)
+	for _, f := range all.Findings {
+		timeline, err := os.ReadFile(filepath.Join(dir, f.Artifact, artifact.TimelineFile))
+		check, _, _ := strings.Cut(f.Title, ":")
+		if err != nil || !strings.Contains(string(timeline), check) || len(f.Story) == 0 || len(f.Related)+len(f.Locations) > 0 {
+			t.Errorf("%v: the finding is %+v, with the timeline:\n%s", err, f, timeline)
+		}
+	}
+
+	// The seed of the hidden failure ends in the other failure, so only its schedule replays it.
+	_, schedule, _ := strings.Cut(all.Findings[0].Replay, "FAULTLINE_SCHEDULE=")
+	schedule = strings.Trim(strings.Fields(schedule + " none")[0], "'")
+	runScenario(t, "two-bugs", "FAULTLINE_SCHEDULE="+schedule).wants(t, `check "late" failed`)
+
+	list := "FAULTLINE_RECHECK=" + filepath.Join(dir, recheck.FileName)
+	runScenario(t, "two-bugs", list, "FAULTLINE_SHRINK=off").wants(t, "finding 1: still there", "finding 2: still there")
+	fixed := runScenario(t, "two-bugs", list, "FAULTLINE_SHRINK=off", "FIXED=1")
+	if fixed.wants(t, "finding 1: still there"); strings.Contains(fixed.text, "finding 2: still there") {
+		t.Errorf("the fixed bug is still there:\n%s", fixed.text)
+	}
+
+	// The list of that search must not hide the newer failures of a test with fixed seeds.
+	runScenario(t, "two-bugs", "FAULTLINE_ARTIFACTS="+o.root, "FAULTLINE_SHRINK=off")
+	if _, err := os.Stat(filepath.Join(dir, recheck.FileName)); err == nil {
+		t.Error("the list for recheck is still there")
+	}
+}
+
+func TestSearchStopsAtItsFirstFailure(t *testing.T) {
+	t.Parallel()
+	for _, setting := range []string{"FAULTLINE_SEEDS=30", "FAULTLINE_KEEP_GOING=0"} {
+		o := runWithBudget(t, "two-bugs", setting, "FAULTLINE_SHRINK=off")
+		if o.wants(t, "1 run, 1 failed"); strings.Contains(o.text, artifact.IndexFile) {
+			t.Errorf("with %s there is a page:\n%s", setting, o.text)
+		}
+	}
+	// Replays cannot examine such a failure, and each further seed might take as long.
+	runWithBudget(t, "t-error").wants(t, "1 finding in 1 run", "the search stopped at a failure")
+}
+
+func TestFindingsAreAnnotated(t *testing.T) {
+	t.Parallel()
+	workspace := t.TempDir()
+	o := runWithBudget(t, "two-bugs", "FAULTLINE_SHRINK=off", "GITHUB_ACTIONS=true", "GITHUB_WORKSPACE="+workspace,
+		"GITHUB_STEP_SUMMARY="+filepath.Join(workspace, "summary"))
+	o.wants(t, "::error title=failed check in TestScenario/#00::durable: ", "::late: ")
+}
