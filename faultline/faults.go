@@ -38,7 +38,8 @@ func (w *World) Group(name string, nodes ...*Node) {
 
 // Role names a role, such as "leader", that a server has while has returns true for its program. A
 // third of the random faults that hit servers aim at a role. has must have no side effects: it is
-// called when a fault fires, and never in a replay.
+// called when a fault fires, and never in a replay. It cannot send a request. To learn the state of a
+// command, let a [World.GoClient] ask for that state and keep it in a variable.
 func (w *World) Role(name string, has func(n *Node) bool) {
 	w.role("Role", name, has, w.parts.Machines.Injector.Role)
 }

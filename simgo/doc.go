@@ -95,10 +95,14 @@
 //
 // The same sources, Go version, seed and options give the same trace, whatever the
 // number of processors, the garbage collector and the load of the machine, in the first
-// and in the hundredth run of a process. What a seed cannot decide fails the run, with
+// and in the hundredth run of a process. Checks and traces change nothing that a program can see.
+// What a seed cannot decide fails the run, with
 // the stack: a goroutine that waits for real input or output ([KindRealIO]), and one that
 // loops without any synchronizing operation ([KindLoop]). A lock that a goroutine of the test holds is
 // waited for in real time, and no virtual time passes meanwhile.
+//
+// A callback of the simulator, such as an invariant, belongs to no process. It fails the run if it uses a
+// socket or looks up a name, because it would reach the real network. Code before the first event may do both.
 //
 // [Runtime.Inspect] finds deadlocks, leaks and endless loops.
 //
@@ -114,10 +118,12 @@
 //     package runtime/debug, which change nothing. Goroutines outside of the simulation use UTC while it runs.
 //   - What a test sets in a package of the program does not reach the nodes. Set it in
 //     the function that is given to [Runtime.Main].
-//   - Maps whose keys are addresses of functions, of type uintptr, have another order in
-//     another build, such as one with the race detector.
-//   - Map order can differ between runs of one seed if a key points at an object that outlives the run.
-//     Packages fmt and text/template sort pointer keys by address, so their output can differ too.
+//   - Addresses differ between runs, and so do the IDs of goroutines in stack traces. That changes the order of a map
+//     with such keys of type uintptr. It also changes the output of packages fmt and text/template, which sort pointer
+//     keys by address. The order of a map with pointer keys does not depend on addresses.
+//   - The result of package hash/maphash for a pointer can differ between runs if the object or the hash's seed is
+//     older than the run. It can also differ if the test hashes that object first, with the program's seed or with
+//     the runtime's typehash.
 //   - Goroutines do not interleave between plain memory accesses; use the race detector.
 //   - Finalizers and cleanups of programs do not happen, and weak pointers keep
 //     their targets until the process ends.

@@ -7,6 +7,7 @@ import (
 	"runtime"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hmdsefi/faultline/kernel"
@@ -101,8 +102,9 @@ type Runtime struct {
 	allowsVisits  bool
 	resumesAt     kernel.Time // see Suspend
 	watchdog      watchdog
-	interrupted   bool // by the watchdog
-	stalled       bool // see Stalled
+	refusal       atomic.Pointer[error] // see Refusal
+	interrupted   bool                  // by the watchdog
+	stalled       bool                  // see Stalled
 	stallLog      stallLog
 	races         races
 	records       records
@@ -229,6 +231,7 @@ func (r *Runtime) open() {
 	door.enterSimulator()
 	door.panicked, door.exited, door.calledC = r.panicked, r.exited, r.calledC
 	door.recovered, door.answered = r.recovered, r.answered
+	door.usesNetwork = r.refusesCallback
 	r.setObservers()
 	signalHook = currentSignals
 	door.hostname = func() string { return Current().node.Name() }
@@ -244,6 +247,9 @@ func (r *Runtime) close() {
 		p.end()
 	}
 	r.live = nil
+	if r.Refusal() != nil {
+		door.killStrays()
+	}
 	r.newTimers = door.newTimers()
 	r.keepAlternatives()
 	running, silentTest = nil, false

@@ -99,7 +99,7 @@ func TestSystem(t *testing.T) {
 		"users [0 0 0 0]", "groups [] <nil>", "more users [0 0 0]", "mask [18 63]",
 		"time of day 2000-01-01 00:00:00 +0000 UTC <nil>", "time 2000-01-01 00:00:00 +0000 UTC <nil>", "clock 0 <nil>", "resolution 1 <nil>", "ticks 0 {0 0 0 0} <nil>",
 		"usage {{0 0} {0 0} 65536 0 0 0 0 0 0 0 0 0 0 0 0 0} <nil>", "memory 8589934592 1 [0 0 0] <nil>", "processors 4 <nil>", "processor 0 0 errno 0",
-		"open files {1048576 1048576} <nil>", "set <nil>", "then {1000 1048576} <nil>", "random [195 188 63 122] <nil>",
+		"open files {1048576 1048576} <nil>", "set <nil>", "then {1000 1048576} <nil>", "random [190 171 240 225] <nil>",
 		"priority " + fmt.Sprintf(refused, "getpriority"), "name " + fmt.Sprintf(refused, "prctl"),
 	}
 	if !slices.Equal(told, want) {

@@ -5,6 +5,9 @@
 //
 // The edits are in patches, one file for each area, and in patches/linker. The code that
 // they call is in _added, in the folders of the packages that it becomes part of.
+//
+// Nothing that an observer does may change a program. README.md lists the state of the patched
+// runtime, and says for each part who owns it or why it is safe to share.
 package overlay
 
 import (

@@ -15,6 +15,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/unit"
 	"github.com/hmdsefi/faultline/internal/runner/world/connections"
 	"github.com/hmdsefi/faultline/internal/runner/world/draws"
+	"github.com/hmdsefi/faultline/internal/runner/world/programs"
 	"github.com/hmdsefi/faultline/internal/runner/world/startup"
 	"github.com/hmdsefi/faultline/internal/runner/world/watchdog"
 	"github.com/hmdsefi/faultline/kernel"
@@ -43,6 +44,9 @@ type execution struct {
 // unless that is zero.
 func (r Recipe) Execute(deadline time.Time) *Result {
 	r.First = cmp.Or(r.First, &startup.First{})
+	if !r.sharesCounters && programs.SharesCounters(r.Replay) {
+		r.First, r.sharesCounters = r.First.ForSharedCounters(), true
+	}
 	if s := protocol.CurrentSuite(); s != nil && s.Timeout == 0 && deadline.IsZero() && protocol.Debugging == nil {
 		deadline = time.Now().Add(unit.DefaultPatience) // faultline test gives each run what go test gives a package
 	}
@@ -124,6 +128,9 @@ func (e *execution) watch(deadline time.Time) *Result {
 // abandon returns the result of a run that hangs.
 func (e *execution) abandon(reason string) *Result {
 	x, activity := &Result{}, e.activity.Load()
+	if err := e.Programs.Refusal(); err != nil { // the callback tries again and again
+		reason = err.Error() + "\n" + reason
+	}
 	x.TimeoutReason, x.Begun = reason, e.progress.Load()
 	x.InFinalCheck = activity != nil && activity != watchdog.Preparing
 	x.Failure = &kernel.Failure{
@@ -146,7 +153,7 @@ func (e *execution) result() *Result {
 		HasColdStarts: e.Startup.Exists() && e.recipe.Options.ColdStarts > 0,
 		Evidence:      run.Evidence{Descriptions: e.Descriptions, Groups: e.Machines.Groups(), Disks: e.Machines.Disks},
 	}
-	x.SetupErr = cmp.Or(e.Sim.Err(), e.goroutine)
+	x.SetupErr = cmp.Or(e.Sim.Err(), e.Programs.Refusal(), e.goroutine)
 	e.Programs.Report(&x.Result)
 	e.Services.Report(x.System)
 	e.Plan.Report(x.System)

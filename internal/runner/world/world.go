@@ -55,6 +55,7 @@ type Recipe struct {
 	ShowPosition func(node string, event uint64)
 
 	isFirstStart   bool
+	sharesCounters bool // the run replays an old schedule, or is the first start for such a run
 	onFirstProgram func()
 }
 
@@ -170,6 +171,9 @@ func (e *execution) assemble(rt *simgo.Runtime, branches []kernel.Branch) {
 		OnFirst:        r.onFirstProgram,
 	})
 	e.Programs.Configure(r.Config, opt.MaxDelay)
+	if r.sharesCounters && rt != nil {
+		rt.ShareCounters()
+	}
 	e.Services = services.New(e.Sim, &e.activity)
 	source := plan.Source{
 		Replay:       r.Replay,

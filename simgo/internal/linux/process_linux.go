@@ -3,7 +3,6 @@
 package linux
 
 import (
-	"math/rand/v2"
 	"os"
 	"runtime"
 	"syscall"
@@ -76,8 +75,6 @@ func (c *Call) random() (int, syscall.Errno) { return FillRandom(c.Bytes(0)), 0 
 
 // FillRandom fills b with bytes that the seed decides, and returns its length.
 func FillRandom(b []byte) int {
-	for i := range b {
-		b[i] = byte(rand.Uint32())
-	}
+	fillRandom(b)
 	return len(b)
 }

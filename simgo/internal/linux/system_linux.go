@@ -24,6 +24,9 @@ var (
 	//go:linkname refuseHook runtime.simRefuseHook
 	refuseHook func(what, advice string) //faultline:allow package-var see above
 
+	//go:linkname fillRandom runtime.simFillForProgram
+	fillRandom func(b []byte)
+
 	//go:linkname pollHook internal/poll.simPollHook
 	pollHook func(fd int) (p netpoller, simulated bool) //faultline:allow package-var see above
 

@@ -20,7 +20,7 @@ import (
 
 // rewriteVersion becomes part of the compiler's version, which keeps the results apart in the build
 // cache. Change it whenever the rewriting changes.
-var rewriteVersion = "faultline-rewrite-5" + dwarf
+var rewriteVersion = "faultline-rewrite-6" + dwarf
 
 // dwarf is empty unless the binary is for a debugger. Debug information costs time.
 var dwarf = os.Getenv("SIMGO_DWARF")
@@ -29,12 +29,18 @@ var (
 	atomicFunction = regexp.MustCompile(`^(Load|Store|Swap|CompareAndSwap|Add|And|Or)(Int32|Int64|Uint32|Uint64|Uintptr|Pointer)$`)
 	linkname       = regexp.MustCompile(`(?m)^//go:linkname\s+\S+\s+(\S+)`)
 
-	virtualClocks = map[string]string{
+	simulatedFunctions = map[string]string{
 		"runtime.nanotime":  "runtime.simNanotime",
 		"runtime.nanotime1": "runtime.simNanotime",
 		"runtime.cputicks":  "runtime.simCputicks",
 		"runtime.walltime":  "runtime.simWalltime",
 		"time.now":          "runtime.simTimeNow",
+
+		"runtime.rand":        "runtime.simRuntimeRand",
+		"runtime.randn":       "runtime.simRandn",
+		"runtime.cheaprand":   "runtime.simCheaprand",
+		"runtime.cheaprand64": "runtime.simCheaprand64",
+		"runtime.cheaprandn":  "runtime.simCheaprandn",
 	}
 )
 
@@ -72,7 +78,7 @@ func rewriteSources(args []string) {
 	for i := len(args) - 1; strings.HasSuffix(args[i], ".go"); i-- {
 		source, err := os.ReadFile(args[i])
 		exitOn(err)
-		rewritten := redirectClocks(redirectAtomics(memoizePasswords(pkg, observePool(pkg, source))))
+		rewritten := redirectLinknames(redirectAtomics(memoizePasswords(pkg, observePool(pkg, source))))
 		if bytes.Equal(source, rewritten) {
 			continue
 		}
@@ -148,15 +154,15 @@ func atomicFunctionsIn(file *ast.File, imports map[string]bool) (found []*ast.Id
 	return found
 }
 
-// redirectClocks changes the targets of go:linkname directives that read a clock.
-func redirectClocks(source []byte) []byte {
+// redirectLinknames changes the targets of go:linkname directives that read a clock or draw a random number.
+func redirectLinknames(source []byte) []byte {
 	if !bytes.Contains(source, []byte("//go:linkname")) {
 		return source
 	}
 	return linkname.ReplaceAllFunc(source, func(line []byte) []byte {
 		target := linkname.FindSubmatch(line)[1]
-		if virtual, ok := virtualClocks[string(target)]; ok {
-			return slices.Concat(line[:len(line)-len(target)], []byte(virtual))
+		if simulated, ok := simulatedFunctions[string(target)]; ok {
+			return slices.Concat(line[:len(line)-len(target)], []byte(simulated))
 		}
 		return line
 	})

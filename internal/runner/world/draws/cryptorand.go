@@ -44,27 +44,32 @@ type nodeRandom struct {
 	mu    sync.Mutex
 	sim   *kernel.Sim
 	bytes kernel.Stream
-	namer kernel.Namer
+
+	// Programs count apart from callbacks, so that a check that reads changes nothing for them.
+	ofPrograms, ofCallbacks kernel.Namer
 }
 
 var _ io.Reader = (*nodeRandom)(nil)
 
 // Read fills b.
 func (r *nodeRandom) Read(b []byte) (int, error) {
-	if p := simgo.Current(); p != nil { // it cannot be killed while it holds the lock
-		p.Enter()
+	namer, reader := &r.ofCallbacks, uint64(0)
+	if p := simgo.Current(); p != nil {
+		if p.HasOwnCounters() {
+			namer, reader = &r.ofPrograms, 1
+		}
+		p.Enter() // it cannot be killed while it holds the lock
 		defer p.Leave()
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	reader := uint64(0)
 	if n := r.sim.Current(); n != nil {
-		reader = kernel.KeyOf(n.Name())
+		reader ^= kernel.KeyOf(n.Name())
 	}
 	drawn := r.sim.Again(r.bytes)
 	var word [8]byte
 	for rest := b; len(rest) > 0; {
-		binary.LittleEndian.PutUint64(word[:], drawn.At(r.namer.Next(reader, r.sim.Now())))
+		binary.LittleEndian.PutUint64(word[:], drawn.At(namer.Next(reader, r.sim.Now())))
 		rest = rest[copy(rest, word[:]):]
 	}
 	return len(b), nil

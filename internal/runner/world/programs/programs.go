@@ -165,6 +165,14 @@ func (p *Set) ExitCodes(node string) (codes []int) {
 	return codes
 }
 
+// ownCountersRevision is the first revision of schedules whose programs share no counters with the simulator.
+const ownCountersRevision = 4
+
+// SharesCounters reports whether a schedule was recorded while programs shared counters with the simulator. It may be nil.
+func SharesCounters(s *fault.Schedule) bool {
+	return s != nil && s.Duration > 0 && s.Revision < ownCountersRevision
+}
+
 // Configure applies what the configuration of a run says about scheduling and output.
 func (p *Set) Configure(c run.Config, maxDelay time.Duration) {
 	if p.Runtime == nil {
@@ -200,6 +208,14 @@ func (p *Set) Revision() int {
 		return 0
 	}
 	return p.revision
+}
+
+// Refusal returns the error of a callback that has tried to use the real network, or nil.
+func (p *Set) Refusal() error {
+	if p.Runtime == nil {
+		return nil
+	}
+	return p.Runtime.Refusal()
 }
 
 // FlushOutput prints the last lines of programs, which have no line break.

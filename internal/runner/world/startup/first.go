@@ -24,6 +24,17 @@ type First struct {
 	traffic  *traffic
 	whyNot   string // why seeds cannot begin from the disks
 	since    int    // schedules of an earlier revision begin with empty disks, as when they were recorded
+
+	old *First // see ForSharedCounters
+}
+
+// ForSharedCounters returns the first start for old schedules, whose programs share counters with the simulator. Programs draw
+// other random numbers then, and may keep those on their disks.
+func (f *First) ForSharedCounters() *First {
+	if f.old == nil {
+		f.old = new(First)
+	}
+	return f.old
 }
 
 // FirstSeed is the seed of the first start.

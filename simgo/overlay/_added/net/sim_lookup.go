@@ -26,6 +26,17 @@ type simRecord struct {
 //go:linkname simLookupHook
 var simLookupHook func(recordType, name string) simAnswer
 
+//go:linkname runtime_simRefusesCallback runtime.simRefusesCallback
+func runtime_simRefusesCallback(what string) bool
+
+// simRefuseLookup returns an error if a callback of the simulator asks for a name.
+func simRefuseLookup(name string) error {
+	if !runtime_simRefusesCallback("looks up a name") {
+		return nil
+	}
+	return simNotFound(name, "a callback of the simulation cannot use the network")
+}
+
 // simLookupTimeout is the default of resolv.conf: two attempts of five seconds.
 const simLookupTimeout = 10 * time.Second
 

@@ -55,7 +55,7 @@ type simBubble struct {
 	stallLimit                     int32
 	library                        uint8
 	countsLibrary, guided, exits   bool
-	legacy                         bool
+	legacy, sharesCounters         bool
 
 	naps       uint64 // see sim_busy.go
 	keyCost    int64  // see sim_memo.go
@@ -66,8 +66,8 @@ type simBubble struct {
 	wallOffset int64 // of the test's wall clock from its monotonic clock
 
 	mapSeed   uintptr
-	objects   uint64 // those with a number, see sim_maps.go
-	pools     simPools
+	objects   simObjects    // that the simulator has numbered
+	pools     simPools      // of the simulator
 	processes []*simProcess // by number; there is none at 0
 }
 
@@ -78,6 +78,7 @@ const (
 	simSeedOfTimers   = 100
 	simSeedOfSwitches = 200
 	simSeedOfAims     = 300
+	simSeedOfLoops    = 400
 )
 
 // simStart makes the bubble that root is about to run deterministic, if root comes from
@@ -92,7 +93,7 @@ func simStart(bubble *synctestBubble, root *g) {
 	lockInit(&b.mu, lockRankSynctest)
 	b.draw(o)
 	b.clocks, b.guided = o.clocks, o.guide != nil
-	b.legacy = o.legacy
+	b.legacy, b.sharesCounters = o.legacy, o.sharesCounters
 	simRecorded.begin(o.guide)
 	simAccounts.clear()
 	b.mapSeed = uintptr(simMix(b.seed, simSeedOfMaps))

@@ -48,8 +48,10 @@ var simgoDoor = &simTable{
 	markTest:       simMarkTest,
 	currentProcess: func() uint32 { return getg().sim.process },
 	killProcess:    simKill,
+	inCallback:     simInCallback,
 	enterSimulator: simEnterSimulator,
 	leaveSimulator: simLeaveSimulator,
+	killStrays:     simKillStrays,
 
 	goroutines: simGoroutines,
 	step:       func() uint64 { return atomic.Load64(&simSteps.current) },

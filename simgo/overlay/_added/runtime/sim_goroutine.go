@@ -19,53 +19,54 @@ type simGoroutine struct {
 	activity        simActivity
 	stalls          simStalls
 	visits          simVisits
-	library         *simLibraryVisits     // nil until the first; see sim_library.go
-	call            simCall               // its latest into the standard library
-	beginsCall      bool                  // its next operation there is a point, whatever its stack is; see sim_extra.go
-	cleanup         uintptr               // where the code under test has registered the cleanup that it runs, or 0
-	runsTest        bool                  // package testing has started it
-	exiting         bool                  // its function has returned
-	lastPlace       int32                 // the number, from 1, of the latest place at which a stall would have held it up, or 0
-	streak          simStreak             // see sim_busy.go
-	firedBy         uintptr               // the timer that has started it, while that can be undone; see sim_timer.go
-	revoked         bool                  // that was undone, so it does nothing
-	wokenBy         int32                 // the number, from 1, of the recorded step that has let it go on, or 0; see sim_record.go
-	metIn, lastStep int32                 // likewise, the step in which its latest partner on a channel has arrived, and its own latest step
-	wants           uintptr               // the mutex that it locks after its current visit, if it need not be tried before it is free
-	unlocks         bool                  // its current visit is that of an unlock, and needs no decision
-	priority        uint32                // see sim_random_search.go; 0 until it is drawn
-	pending         uintptr               // the object of the operation before which it was preempted, or 0
-	pendingRead     bool                  // that operation only reads
-	hooks           uint32                // operations that the runtime has seen begin since the last choice, see sim_explore.go
-	mutexes         simMutexes            // that it holds or waits for
-	span            uint64                // of virtual time, to which the counts belong
-	counts          [simCountKinds]uint64 // of what it has done in this span
-	waitsSince      int64                 // when it has stopped running, by the clock of the test
-	raceContext     uintptr               // its own, while it is in the simulator
-	delayed         bool                  // it stalls or naps
-	main, fromMain  bool                  // it is the main goroutine of its process, or the main goroutine started it
-	waiter          *uintptr              // see simWait
-	deadline        *bool                 // whether its last wait for a descriptor has one
-	suspect         bool                  // it has recovered a panic that its next HTTP status may turn into a failure
-	drawsPrime      bool                  // the steps of that search need no memos; see sim_memo.go
-	leaked          bool                  // see sim_leak.go
-	waitReason      waitReason            // its own, during a search for leaks
-	interrupted     bool                  // it was in an endless loop
-	wokenFrom       waitReason            // the wait that it had not left when simInterrupt stopped it
-	ended           bool                  // it was killed, and has yet to go
-	poller          uintptr               // where the network poller keeps it while it waits for real input or output
-	fromInit        bool                  // it descends from an initializer of the real process; see sim_init.go
-	isRunner        bool                  // see simMarkRunner
-	task            uint32                // the request that it serves, or 0; see sim_observe.go
-	woken           bool                  // it comes from a wait of the program or from a timer; only for those from init
-	slowInSyscalls  bool                  // a simulation does not wait for its system calls; only for those from init
-	frozen          bool                  // until the simulation has ended
-	inRuntime       bool                  // it waits for something of the runtime
-	callers         simCallers            // that it works for, see sim_callers.go
-	actsFor         simWho                // the author of the latest job that it was given, see simActor
-	request         uintptr               // see simReadFor
-	member          simMember             // see sim_group.go
-	options         *simRunOptions        // of the bubble that it is about to run
+	library         *simLibraryVisits        // nil until the first; see sim_library.go
+	call            simCall                  // its latest into the standard library
+	beginsCall      bool                     // its next operation there is a point, whatever its stack is; see sim_extra.go
+	cleanup         uintptr                  // where the code under test has registered the cleanup that it runs, or 0
+	runsTest        bool                     // package testing has started it
+	exiting         bool                     // its function has returned
+	lastPlace       int32                    // the number, from 1, of the latest place at which a stall would have held it up, or 0
+	streak          simStreak                // see sim_busy.go
+	firedBy         uintptr                  // the timer that has started it, while that can be undone; see sim_timer.go
+	revoked         bool                     // that was undone, so it does nothing
+	wokenBy         int32                    // the number, from 1, of the recorded step that has let it go on, or 0; see sim_record.go
+	metIn, lastStep int32                    // likewise, the step in which its latest partner on a channel has arrived, and its own latest step
+	wants           uintptr                  // the mutex that it locks after its current visit, if it need not be tried before it is free
+	unlocks         bool                     // its current visit is that of an unlock, and needs no decision
+	priority        uint32                   // see sim_random_search.go; 0 until it is drawn
+	pending         uintptr                  // the object of the operation before which it was preempted, or 0
+	pendingRead     bool                     // that operation only reads
+	hooks           uint32                   // operations that the runtime has seen begin since the last choice, see sim_explore.go
+	mutexes         simMutexes               // that it holds or waits for
+	span            uint64                   // of virtual time, to which the counts belong
+	counts          [2][simCountKinds]uint64 // of what it has done in this span: as the program, and in the simulator
+	waitsSince      int64                    // when it has stopped running, by the clock of the test
+	raceContext     uintptr                  // its own, while it is in the simulator
+	delayed         bool                     // it stalls or naps
+	main, fromMain  bool                     // it is the main goroutine of its process, or the main goroutine started it
+	waiter          *uintptr                 // see simWait
+	deadline        *bool                    // whether its last wait for a descriptor has one
+	suspect         bool                     // it has recovered a panic that its next HTTP status may turn into a failure
+	drawsPrime      bool                     // the steps of that search need no memos; see sim_memo.go
+	leaked          bool                     // see sim_leak.go
+	waitReason      waitReason               // its own, during a search for leaks
+	interrupted     bool                     // it was in an endless loop
+	wokenFrom       waitReason               // the wait that it had not left when simInterrupt stopped it
+	ended           bool                     // it was killed, and has yet to go
+	poller          uintptr                  // where the network poller keeps it while it waits for real input or output
+	fromInit        bool                     // it descends from an initializer of the real process; see sim_init.go
+	isRunner        bool                     // see simMarkRunner
+	task            uint32                   // the request that it serves, or 0; see sim_observe.go
+	woken           bool                     // it comes from a wait of the program or from a timer; only for those from init
+	slowInSyscalls  bool                     // a simulation does not wait for its system calls; only for those from init
+	frozen          bool                     // until the simulation has ended
+	inRuntime       bool                     // it waits for something of the runtime
+	callers         simCallers               // that it works for, see sim_callers.go
+	actsFor         simWho                   // the author of the latest job that it was given, see simActor
+	request         uintptr                  // see simReadFor
+	firstGo         uintptr                  // see simFirstGoStatement
+	member          simMember                // see sim_group.go
+	options         *simRunOptions           // of the bubble that it is about to run
 }
 
 // What goroutines count. Selects and picks come first. Random numbers depend on these values.
@@ -97,6 +98,7 @@ func simInherit(newg, parent *g) {
 	if simOn(newg.bubble) {
 		newg.sim.id = simMix(parent.sim.id, simCount(parent, simChildren))
 		newg.sim.fromMain = parent.sim.main
+		newg.sim.firstGo = parent.simFirstGoStatement()
 		newg.sim.activity = parent.sim.activity // or a chain of goroutines would never let time pass
 		newg.sim.activity.stalls = 0
 		simJoin(newg)
@@ -120,14 +122,46 @@ func simIsBehindFence() bool { return !getg().sim.isRunner && gogetenv("SIMGO_SU
 // Counts begin anew in each span of virtual time, so that one more or less at some time
 // changes nothing for what comes later.
 //
+// What the simulator does on a program's goroutine is counted apart, because it depends on who observes the run.
+//
 //go:nosplit
-func simCount(gp *g, kind uint32) uint64 {
+func simCount(gp *g, kind uint32) uint64 { return simCountAs(gp, gp.simSide(), kind) }
+
+// The sides for which a goroutine counts.
+const (
+	simSideOfProgram = iota
+	simSideOfSimulator
+)
+
+// simSide returns for whom a goroutine counts now.
+//
+//go:nosplit
+func (gp *g) simSide() int {
+	if gp.sim.inSimulator != 0 && !gp.bubble.sim.sharesCounters {
+		return simSideOfSimulator
+	}
+	return simSideOfProgram
+}
+
+// simCountAs is simCount for one side.
+//
+//go:nosplit
+func simCountAs(gp *g, side int, kind uint32) uint64 {
 	if span := simSpan(gp); span != gp.sim.span {
 		gp.sim.span = span
 		clear(gp.sim.counts[:])
 	}
-	gp.sim.counts[kind]++
-	return gp.sim.span<<24 ^ gp.sim.counts[kind]
+	count := &gp.sim.counts[side][kind]
+	*count++
+	return uint64(side)<<63 ^ gp.sim.span<<24 ^ *count
+}
+
+// simWorksFor returns the process on whose side a goroutine is now, or 0 for the simulator's side.
+func (gp *g) simWorksFor() uint32 {
+	if gp.simSide() == simSideOfSimulator {
+		return 0
+	}
+	return gp.sim.process
 }
 
 // simSpanBits makes a span of virtual time 8.4 ms long.
@@ -140,6 +174,7 @@ func simSpan(gp *g) uint64 { return uint64(gp.bubble.simNow(gp.sim.process)) >> 
 
 // simMix makes one well-mixed number of two.
 //
+//go:linkname simMix
 //go:nosplit
 func simMix(a, b uint64) uint64 {
 	z := (a ^ b*0xd1342543de82ef95) + 0x9e3779b97f4a7c15

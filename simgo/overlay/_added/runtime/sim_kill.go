@@ -3,6 +3,7 @@ package runtime
 import (
 	"internal/abi"
 	"internal/runtime/atomic"
+	"internal/runtime/maps"
 	"internal/runtime/sys"
 	"unsafe"
 )
@@ -45,7 +46,8 @@ func simKill(process uint32) (goroutines uint64) {
 	systemstack(func() { simLoadVariables(me) })
 	if me.sim.process != process {
 		simVars.drop(p.variables)
-		p.variables, p.pools, p.weaklyHeld, p.touched = nil, simPools{}, nil, simTouches{}
+		p.variables, p.pools, p.touched = nil, simPools{}, simTouches{}
+		p.weaklyHeld, p.weakTargets = nil, maps.SimRanks{}
 	}
 	return goroutines
 }

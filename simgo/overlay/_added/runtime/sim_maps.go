@@ -2,11 +2,10 @@ package runtime
 
 import (
 	"internal/abi"
-	"internal/goarch"
-	"internal/runtime/sys"
-	"internal/stringslite"
 	"unsafe"
 )
+
+// This file has what maps need from the runtime. sim_hash.go in package internal/runtime/maps explains their order.
 
 // simHashSeed returns part i of the key of all hashes, which is random without the
 // overlay.
@@ -27,161 +26,164 @@ func simMapSeed() uintptr {
 	return uintptr(rand())
 }
 
-// simHash returns the hash of a key that holds pointers.
+// simBeginMap is called when an empty map gets a key. It returns the seed that the map has from now on.
 //
-//go:linkname simHash
-func simHash(t *abi.Type, key unsafe.Pointer, seed uintptr) uintptr { return typehash(t, key, seed) }
-
-// simHashPointer returns the hash of the pointer at p, of type t.
+// Compiled code draws the seed of a map on the stack itself, so that seed depends on the maps before it. The seed of a
+// map that a test makes before its runs would depend on the earlier tests. Only initializers keep their seeds,
+// which are the same in every real process.
 //
-// Two kinds of pointers lead into the binary in most programs, to places that differ with
-// every build, also with the race detector: a reflect.Type, and errors that package errors has
-// made. Their hash is that of what they point at, which nobody can change.
-func simHashPointer(t *_type, p unsafe.Pointer, seed uintptr) uintptr {
-	if t.Kind() == abi.Pointer {
-		elem := (*ptrtype)(unsafe.Pointer(t)).Elem
-		isType := elem.Size_ == unsafe.Sizeof(_type{}) && toRType(elem).string() == "reflect.rtype"
-		isError := elem.Size_ == unsafe.Sizeof("") && toRType(elem).string() == "errors.errorString"
-		if (isType || isError) && simCanFollow(*(*uintptr)(p)) {
-			switch to := *(*unsafe.Pointer)(p); {
-			case isType:
-				return memhash32(unsafe.Pointer(&(*_type)(to).Hash), seed)
-			case simIsString((*stringStruct)(to)):
-				return strhash(to, seed)
-			}
-		}
+// numbered says that the map hashes objects by their numbers, as old schedules expect.
+//
+//go:linkname simBeginMap
+func simBeginMap(seed uintptr) (newSeed uintptr, numbered bool) {
+	switch b := getg().bubble; {
+	case simOn(b) && b.sim.sharesCounters:
+		return seed, true
+	case simOn(b):
+		return b.sim.mapSeed, false
+	case simVars.initializing:
+		return seed, false
 	}
-	id := simObject(*(*uintptr)(p))
-	return memhash64(noescape(unsafe.Pointer(&id)), seed)
+	return uintptr(simMix(0, simSeedOfMaps)), false
 }
 
-// simCanFollow reports whether a word points into the heap, a stack or the binary. Some libraries call typehash with
-// the data word of an interface, so the word that it takes for a pointer is any number.
-func simCanFollow(at uintptr) bool {
-	if inHeapOrStack(at) {
-		return true
+// simLoopOffsets returns where a loop over a map with this many entries begins.
+//
+// A loop of the code under test draws its offsets. Other loops must not change what the goroutine draws later: the
+// simulator loops only in some runs of a seed, and the standard library fills its caches once in a real process.
+//
+//go:linkname simLoopOffsets
+func simLoopOffsets(entries uint64) (entry, directory uint64) {
+	gp := getg()
+	if !simOn(gp.bubble) {
+		return rand(), rand()
 	}
-	for _, m := range activeModules() {
-		if m.text <= at && at < m.end {
-			return true
+	if b := &gp.bubble.sim; !b.sharesCounters && (entries < 2 || !gp.simCanYield() || !simProgramLoops()) {
+		entry = simMix(simMix(b.seed+simSeedOfLoops, gp.sim.id), simSpan(gp))
+		return entry, simMix(entry, 1)
+	}
+	return simDraw(gp, simDrawsOfProgram), simDraw(gp, simDrawsOfProgram)
+}
+
+// simProgramLoops reports whether the code under test sees the loop that begins now. Packages such as maps and
+// reflect loop for their callers.
+func simProgramLoops() bool {
+	for f := (*simFrame)(unsafe.Pointer(getfp())); simIsOnStack(unsafe.Pointer(f)); f = f.caller {
+		c := simCodeAt(f.pc)
+		if c.keptDraws&simDrewMapOrder != 0 {
+			return false
+		}
+		if c.program != 0 {
+			return c.program > simNowhere
 		}
 	}
 	return false
 }
 
-// simIsString reports whether two words can be a string that is not empty. See simCanFollow for why they may be
-// something else. A length of 0 may be memory that is not in use yet, and that changes later.
-func simIsString(s *stringStruct) bool {
-	if span := spanOfHeap(uintptr(unsafe.Pointer(s))); span != nil && span.spanclass.noscan() {
-		return false // these are the bytes of a text and of its neighbors, which can look like a string by chance
-	}
-	if !simCanFollow(uintptr(unsafe.Pointer(s)) + unsafe.Sizeof(*s) - 1) {
-		return false
-	}
-	data := *(*uintptr)(unsafe.Pointer(&s.str))
-	return s.len > 0 && simCanFollow(data) && simCanFollow(data+uintptr(s.len)-1)
+// simHashAddresses hashes a key as Go does, by the addresses in it. holdsPointer says that there is such an address.
+//
+//go:linkname simHashAddresses
+func simHashAddresses(t *abi.Type, key unsafe.Pointer, seed uintptr) (hash uintptr, holdsPointer bool) {
+	var h simHasher
+	return h.identify(t, key, seed)
 }
 
-// simInterned returns the value behind the unique.Handle at p, or nil if t is another type. The value is
-// hashed instead of its number, because it outlives runs and processes. Every netip.Addr has a handle.
-func simInterned(t *_type, p unsafe.Pointer) (elem *_type, value unsafe.Pointer) {
-	if t.Kind() != abi.Struct || t.Size_ != goarch.PtrSize || !stringslite.HasPrefix(toRType(t).string(), "unique.Handle[") || toRType(t).pkgpath() != "unique" {
-		return nil, nil
-	}
-	elem, value = (*structtype)(unsafe.Pointer(t)).Fields[0].Typ.Elem(), *(*unsafe.Pointer)(p)
-	if value == nil || !elem.Equal(value, value) { // a NaN has a random hash
-		return nil, nil
-	}
-	return elem, value
+// simHashSerials is simHashAddresses with the serial number of each object on the heap in place of its address.
+//
+//go:linkname simHashSerials
+func simHashSerials(t *abi.Type, key unsafe.Pointer, seed uintptr) (hash uintptr, holdsPointer bool) {
+	h := simHasher{serials: true}
+	return h.identify(t, key, seed)
 }
 
-// simObjects counts the objects outside of simulations that have a number.
-var simObjects uint64
+// simHasher hashes values that can hold pointers.
+type simHasher struct {
+	owner   uint16 // whose numbers stand for the objects, if it is not 0
+	serials bool   // otherwise their serial numbers stand for them, or else their addresses
 
-// simNumber is the number of an object, as simObject has found it in a cycle of the garbage
-// collector. In the next cycle another object can have the address.
-type simNumber struct {
-	object uintptr
-	id     uint64
-	cycle  uint32
+	metPointer, metNaN bool
+	types              uint64 // a hash of the types in the interfaces so far, by their addresses
 }
 
-// simNumbers is a hash table of them: a key is looked up at least twice.
-var simNumbers [1 << 10]simNumber
-
-// simObject returns a number for what p points at, which does not depend on addresses.
-// Objects on the heap get one when they are hashed for the first time.
-func simObject(p uintptr) uint64 {
-	if p == 0 {
-		return 0
+// identify returns a hash that tells a key from other keys. One address can be in different keys, such as in pointers
+// to a struct and to its first field, so the types count too. A key without a pointer leaves them out, because the
+// order of a map depends on its hash. A key with a NaN is never found again, and gets a random hash as in Go.
+func (w *simHasher) identify(t *_type, key unsafe.Pointer, seed uintptr) (hash uintptr, holdsPointer bool) {
+	hash = w.hash(t, key, seed)
+	switch {
+	case !w.metPointer:
+		return hash, false
+	case w.metNaN:
+		return uintptr(simRuntimeRand()), false
 	}
-	if !simOn(getg().bubble) {
-		return simNumberObject(p)
-	}
-	known, cycle := &simNumbers[uint32(p>>3)*0x9e3779b1>>22], work.cycles.Load()
-	if known.object == p && known.cycle == cycle {
-		return known.id
-	}
-	id := simNumberObject(p)
-	if gcphase == _GCoff { // or this cycle could free the object
-		*known = simNumber{p, id, work.cycles.Load()}
-	}
-	return id
+	return hash ^ uintptr(w.types), true
 }
 
-func simNumberObject(p uintptr) uint64 {
-	span := spanOfHeap(p)
-	if span == nil {
-		return simStaticNumber(p)
+// hash is typehash with the hasher's own way to hash a pointer.
+func (w *simHasher) hash(t *_type, p unsafe.Pointer, h uintptr) uintptr {
+	if t.PtrBytes == 0 {
+		w.metNaN = w.metNaN || t.TFlag&abi.TFlagRegularMemory == 0 && t.Equal != nil && !t.Equal(p, p)
+		return typehash(t, p, h)
 	}
-	counter := &simObjects
-	if b := getg().bubble; simOn(b) {
-		counter = &b.sim.objects
-	}
-	mp := acquirem()
-	span.ensureSwept()
-	offset := p - span.base()
-	lock(&span.speciallock)
-	at, exists := simSplicePoint(span, offset)
-	if !exists {
-		*counter++
-		lock(&mheap_.speciallock)
-		s := (*specialBubble)(mheap_.specialBubbleAlloc.alloc())
-		sys.Prefetch(uintptr(unsafe.Pointer(mheap_.specialBubbleAlloc.list))) // the next record was freed long ago
-		unlock(&mheap_.speciallock)
-		s.bubbleid = *counter
-		s.special.kind = _KindSpecialSim
-		s.special.offset = offset
-		s.special.next = *at
-		*at = (*special)(unsafe.Pointer(s))
-		spanHasSpecials(span)
-	}
-	id := (*specialBubble)(unsafe.Pointer(*at)).bubbleid
-	if simOn(getg().bubble) {
-		simLastNumbered[span.spanclass] = simNumbered{span, *at, mheap_.sweepgen}
-	}
-	unlock(&span.speciallock)
-	releasem(mp)
-	return id
-}
-
-// simNumbered is the record with the number of an object. It lasts at least until the next sweep begins.
-type simNumbered struct {
-	span     *mspan
-	record   *special
-	sweepgen uint32
-}
-
-// simLastNumbered has the latest record for each class of spans. The records of a span are a list by
-// address, and objects are mostly numbered in that order.
-var simLastNumbered [numSpanClasses]simNumbered
-
-// simSplicePoint is specialFindSplicePoint for the number of an object.
-func simSplicePoint(span *mspan, offset uintptr) (at **special, exists bool) {
-	if last := &simLastNumbered[span.spanclass]; simOn(getg().bubble) && last.span == span && last.sweepgen == mheap_.sweepgen {
-		if s := last.record; s.offset < offset && (s.next == nil || s.next.offset > offset) {
-			return &s.next, false
+	switch t.Kind() {
+	case abi.Pointer, abi.Chan, abi.UnsafePointer:
+		if w.owner != 0 {
+			return simHashPointer(t, p, h, w.owner)
 		}
+		w.metPointer = true
+		at := *(*uintptr)(p)
+		if w.serials && spanOfHeap(at) != nil {
+			return uintptr(simMix(uint64(h), simNumber(at, simOwnerOfSerials)))
+		}
+		return uintptr(simMix(uint64(h), uint64(at)))
+	case abi.Interface:
+		dynamic, value := simInInterface(t, p)
+		w.types = simMix(w.types, uint64(uintptr(unsafe.Pointer(dynamic))))
+		if dynamic != nil && dynamic.Equal != nil {
+			return w.hash(dynamic, value, h^c0)
+		}
+	case abi.Array:
+		a := (*arraytype)(unsafe.Pointer(t))
+		for i := range a.Len {
+			h = w.hash(a.Elem, add(p, i*a.Elem.Size_), h)
+		}
+		return h
+	case abi.Struct:
+		if w.owner != 0 {
+			if elem, value := simInterned(t, p); value != nil {
+				return w.hash(elem, value, h)
+			}
+		}
+		for _, f := range (*structtype)(unsafe.Pointer(t)).Fields {
+			if !f.Name.IsBlank() {
+				h = w.hash(f.Typ, add(p, f.Offset), h)
+			}
+		}
+		return h
 	}
-	return span.specialFindSplicePoint(offset, _KindSpecialSim)
+	return typehash(t, p, h) // a string, a nil interface, or the panic for a value that cannot be hashed
 }
+
+// simInInterface returns the type and the address of the value in an interface, or nil.
+func simInInterface(t *_type, p unsafe.Pointer) (dynamic *_type, value unsafe.Pointer) {
+	words := (*eface)(p)
+	if dynamic = words._type; dynamic == nil {
+		return nil, nil
+	}
+	if len((*interfacetype)(unsafe.Pointer(t)).Methods) > 0 {
+		dynamic = (*iface)(p).tab.Type
+	}
+	if dynamic.IsDirectIface() {
+		return dynamic, unsafe.Pointer(&words.data)
+	}
+	return dynamic, words.data
+}
+
+// simRanksLock guards the ranks of every sync.Map.
+var simRanksLock mutex
+
+//go:linkname simLockRanks
+func simLockRanks() { lock(&simRanksLock) }
+
+//go:linkname simUnlockRanks
+func simUnlockRanks() { unlock(&simRanksLock) }

@@ -16,6 +16,8 @@ var simMemos map[any]*simMemo
 type simMemo struct {
 	result any
 	run    uint64
+
+	fitsSharedCounters bool // a run with shared counters has computed it, and has numbered no object for it
 }
 
 // simMemoRun is the number of the current run, and how many results that run has used.
@@ -49,12 +51,11 @@ func simMemoize(key any, compute func() any) any {
 	if simMemoRun.used >= simMostMemos {
 		return compute()
 	}
-	memo := simMemos[key]
-	if memo == nil {
-		b := &getg().bubble.sim
+	b, memo := &getg().bubble.sim, simMemos[key]
+	if memo == nil || b.sharesCounters && !memo.fitsSharedCounters {
 		numbered := b.objects
-		memo = &simMemo{result: compute()}
-		if b.objects != numbered { // it has hashed a pointer, and that changes the order of later maps
+		memo = &simMemo{result: compute(), fitsSharedCounters: b.sharesCounters}
+		if b.objects != numbered { // with shared counters, its maps have changed the order of later maps
 			return memo.result
 		}
 		memo.store(key)
@@ -108,7 +109,7 @@ func simRandomPrime(bits int, search func() []byte) []byte {
 	if !simMemoizes() {
 		return search()
 	}
-	b, drawn := &gp.bubble.sim, &gp.sim.counts[simDrawsOfProgram]
+	b, drawn := &gp.bubble.sim, &gp.sim.counts[gp.simSide()][simDrawsOfProgram]
 	key := simPrimeKey{bits, b.seed, gp.sim.id, simCount(gp, simDrawsOfProgram)}
 	*drawn-- // that was only a look at the next number
 

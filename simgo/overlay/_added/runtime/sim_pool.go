@@ -20,12 +20,12 @@ type simPools struct {
 	hidden uintptr // slots, during a search for leaks
 }
 
-// simPoolOf returns the objects of a pool for the process that runs.
+// simPoolOf returns the objects of a pool for the process that runs, or for the simulator.
 func simPoolOf(pool unsafe.Pointer) *simPool {
 	gp := getg()
 	gp.sim.hooks++
 	t := &gp.bubble.sim.pools
-	if p := gp.bubble.simProcess(gp.sim.process); p != nil {
+	if p := gp.bubble.simProcess(gp.simWorksFor()); p != nil {
 		t = &p.pools
 	}
 	if 2*t.used >= len(t.slots) {

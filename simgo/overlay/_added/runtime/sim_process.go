@@ -1,6 +1,9 @@
 package runtime
 
-import _ "unsafe" // for linkname
+import (
+	"internal/runtime/maps"
+	_ "unsafe" // for linkname
+)
 
 // simProcess is a simulated process. Its clocks are set before its goroutines
 // run, and they stand still while these do.
@@ -17,6 +20,7 @@ type simProcess struct {
 	started   uint32    // goroutines so far
 	variables *simImage // its package variables
 	pools     simPools
+	objects   simObjects
 	stalls    []simStall // of a replay; the next process of the node goes on with them
 
 	// See simActivate.
@@ -28,6 +32,7 @@ type simProcess struct {
 	ticks        bool           // each reading of a clock adds to ahead
 	ahead        int64          // how far readings are ahead of monotonic and wall
 	weaklyHeld   []simKept      // see sim_weak.go
+	weakTargets  maps.SimRanks  // is used as a set of the targets of its weak pointers
 	hiddenTimers []uintptr      // stopped timers, during a search for leaks
 	left         simMutexes     // that goroutines had locked when they ended, see simLeaveLocked
 	touched      simTouches

@@ -7,28 +7,61 @@ import _ "unsafe" // for linkname
 //go:linkname simRand
 //go:nosplit
 func simRand() uint64 {
-	if bubble := getg().bubble; simOn(bubble) && bubble.sim.explores {
+	gp := getg()
+	if !simOn(gp.bubble) {
+		return rand()
+	}
+	if gp.bubble.sim.explores {
 		simNoteValue(simDrewNumbers)
 	}
-	return simMapOffset()
+	return simDraw(gp, simDrawsOfProgram)
 }
 
-// simMapOffset is simRand for the start of a loop over a map.
+// simRuntimeRand is rand for results that a program can see: the hash of a NaN, and a call by go:linkname, which
+// package testbinary redirects to here. How often the runtime has drawn for itself depends on the caches of the
+// standard library.
 //
-//go:linkname simMapOffset
-//go:nosplit
-func simMapOffset() uint64 {
-	if gp := getg(); simOn(gp.bubble) {
-		return simDraw(gp, simDrawsOfProgram)
+//go:linkname simRuntimeRand
+func simRuntimeRand() uint64 {
+	if simSharesCounters() {
+		return rand()
 	}
-	return rand()
+	return simRand()
+}
+
+// Package testbinary redirects the runtime's other generators to these functions. Their state belongs to a thread.
+
+//go:linkname simCheaprand
+func simCheaprand() uint32 {
+	if simSharesCounters() {
+		return cheaprand()
+	}
+	return uint32(simRand())
+}
+
+//go:linkname simCheaprand64
+func simCheaprand64() int64 { return int64(simCheaprand())<<31 ^ int64(simCheaprand()) }
+
+//go:linkname simCheaprandn
+func simCheaprandn(n uint32) uint32 { return uint32(uint64(simCheaprand()) * uint64(n) >> 32) }
+
+//go:linkname simRandn
+func simRandn(n uint32) uint32 { return uint32(uint64(uint32(simRuntimeRand())) * uint64(n) >> 32) }
+
+// simSharesCounters reports whether the caller is in the replay of an old schedule.
+func simSharesCounters() bool {
+	bubble := getg().bubble
+	return simOn(bubble) && bubble.sim.sharesCounters
 }
 
 // simDraw returns the next number of a sequence of a goroutine.
 //
 //go:nosplit
-func simDraw(gp *g, sequence uint32) uint64 {
-	return simMix(simMix(gp.bubble.sim.seed+uint64(sequence), gp.sim.id), simCount(gp, sequence))
+func simDraw(gp *g, sequence uint32) uint64 { return simDrawAs(gp, gp.simSide(), sequence) }
+
+//go:nosplit
+func simDrawAs(gp *g, side int, sequence uint32) uint64 {
+	return simMix(simMix(gp.bubble.sim.seed+uint64(sequence), gp.sim.id), simCountAs(gp, side, sequence))
 }
 
 // simReadRandom fills p for package crypto/rand. It reports false outside of a
@@ -41,8 +74,18 @@ func simReadRandom(p []byte) bool {
 		return false
 	}
 	simNoteValue(simDrewNumbers)
-	for i := range p {
-		p[i] = byte(simDraw(gp, simDrawsOfProgram) >> 32)
-	}
+	simFill(gp, gp.simSide(), p)
 	return true
+}
+
+// simFillForProgram fills p for a system call, which the simulator answers with the program's own numbers. Package
+// simgo/internal/linux finds it here.
+//
+//go:linkname simFillForProgram
+var simFillForProgram = func(p []byte) { simFill(getg(), simSideOfProgram, p) }
+
+func simFill(gp *g, side int, p []byte) {
+	for i := range p {
+		p[i] = byte(simDrawAs(gp, side, simDrawsOfProgram) >> 32)
+	}
 }

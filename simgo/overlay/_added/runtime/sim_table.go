@@ -37,6 +37,7 @@ type simTable struct {
 	enterProcess   func(process uint32, id uint64)  // the calling goroutine belongs to it from now on, and has this identity
 	markTest       func(process uint32, ticks bool) // it runs an ordinary test, see Process.Start
 	currentProcess func() (process uint32)
+	inCallback     func() bool // the caller is no program, or has called the simulator
 	killProcess    func(process uint32) (goroutines uint64)
 	enterSimulator func() // the calling goroutine works for the simulator: it does not stall, and the race detector does not look
 	leaveSimulator func() // ends the last enterSimulator
@@ -90,6 +91,10 @@ type simTable struct {
 	hostname func() string
 	calledC  func(pc uintptr, refused string)
 
+	// See sim_callback.go. The simulator sets the first.
+	usesNetwork func(what string, stack []uintptr) (refused bool)
+	killStrays  func() // ends the goroutines that belong to no process
+
 	// Also set by the simulator, see sim_recover.go. answered is called only after recovered has returned true.
 	recovered func(goroutine uint64, v any) (isSuspect bool)
 	answered  func(goroutine uint64, status int)
@@ -109,6 +114,8 @@ type simRunOptions struct {
 	legacy bool                   // selects need not be fair, see Runtime.UseLegacyRules
 	stacks bool                   // choices are recorded with their stacks, which is slow
 	odds   [simChoiceKinds]uint32 // how often a choice is not the default, of 65,536
+
+	sharesCounters bool // programs share their counts with the simulator, see Runtime.ShareCounters
 
 	algorithm   uint8  // of random search
 	visitStalls uint32 // the odds of a stall at each visit; the stalls in odds are drawn once for a place

@@ -13,11 +13,14 @@ type simKept struct {
 // simKeepWeak keeps what a simulated process has a weak pointer to. Otherwise the garbage collector
 // would decide what the program finds behind it.
 func simKeepWeak(target unsafe.Pointer) {
-	if !simulated() || getWeakHandle(target) != nil {
+	if !simulated() {
 		return
 	}
 	bubble := getg().bubble
 	p := bubble.simProcess(getg().sim.process)
+	if isNew := p.weakTargets.Add(uintptr(simMix(0, uint64(uintptr(target))))); !isNew {
+		return
+	}
 	p.weaklyHeld = append(p.weaklyHeld, simKept{pointers: [3]unsafe.Pointer{target}, weak: true})
 	var pc [1]uintptr
 	if callers(3, pc[:]) == 1 && !simSiteAt(pc[0]).trusted { // the caller of weak.Make

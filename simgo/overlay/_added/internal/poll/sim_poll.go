@@ -24,6 +24,9 @@ var simPollHook func(fd int) (p simPoller, simulated bool)
 //go:linkname simInProgram runtime.simAsksSystem
 func simInProgram() bool
 
+//go:linkname simRefusesCallback runtime.simRefusesCallback
+func simRefusesCallback(what string) bool
+
 // simInit is init for a simulated descriptor.
 func (pd *pollDesc) simInit(fd int) (simulated bool, err error) {
 	if simPollHook == nil || !simInProgram() {
