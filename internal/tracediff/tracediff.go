@@ -11,17 +11,25 @@ import (
 	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
-// LikelyCauses is what to look for if nothing more is known.
-const LikelyCauses = `likely suspects: a range over a map, time.Now or time.Sleep, math/rand or crypto/rand without a seed,
+// LikelyCauses says what to look for if nothing more is known. With the simulated runtime, the seed decides map orders,
+// time, random numbers and goroutines, so those cannot be the cause.
+func LikelyCauses(hasSimulatedRuntime bool) string {
+	if hasSimulatedRuntime {
+		return `likely suspects: state that outlives a run (a variable of the test, a real file, C code), a value that the test
+makes outside of the run, and an address or a goroutine ID in a message or as a key;
+if your code has none of these, please report this as a bug of faultline`
+	}
+	return `likely suspects: a range over a map, time.Now or time.Sleep, math/rand or crypto/rand without a seed,
 goroutines and channels of the code under test, a pointer or %p as a key or in a message, and state that
 outlives a run (a package variable, a cache, a file)`
+}
 
 // Explain says where two runs of one schedule differ.
-func Explain(a, b *kernel.Sim) string {
+func Explain(a, b *kernel.Sim, hasSimulatedRuntime bool) string {
 	if a == nil || b == nil {
-		return "one of two runs did not end; " + LikelyCauses
+		return "one of two runs did not end; " + LikelyCauses(hasSimulatedRuntime)
 	}
-	return FirstDifference(a, b) + LikelyCauses
+	return FirstDifference(a, b) + LikelyCauses(hasSimulatedRuntime)
 }
 
 // FirstDifference describes the first record that differs. It returns "" for equal traces.

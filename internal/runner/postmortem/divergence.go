@@ -55,7 +55,7 @@ func explainDivergence(rn Runner, r run.Config, f *kernel.Failure) {
 			if !rn.IsLate() {
 				f.Message = "one of two runs of this seed did not end"
 			}
-			f.Message += "\n" + tracediff.LikelyCauses
+			f.Message += "\n" + tracediff.LikelyCauses(simgo.Available())
 			return
 		}
 		here[i] = x.Sim().Records()
@@ -113,7 +113,7 @@ func (d *divergence) classify(last iter.Seq[kernel.Record]) {
 
 func (d *divergence) text() string {
 	if d.shown == nil {
-		return d.when + "; further runs happen to be the same\n" + tracediff.LikelyCauses
+		return d.when + "; further runs happen to be the same\n" + tracediff.LikelyCauses(simgo.Available())
 	}
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s\nrecord %d is the first that differs%s:\n%s", d.when, d.shown.Index, d.shown.What(), d.shown.Text(d.names))
@@ -124,7 +124,7 @@ func (d *divergence) text() string {
 			fmt.Fprintf(&b, "\t%s %s:%d\n", filepath.Base(f.Func), nearby(f.File), f.Line)
 		}
 	}
-	b.WriteString(tracediff.LikelyCauses)
+	b.WriteString(tracediff.LikelyCauses(simgo.Available()))
 	if !simgo.Available() {
 		b.WriteString("\nfaultline vet finds such places in callbacks and procs")
 	}

@@ -233,7 +233,7 @@ func (s *Shrinker) explainFlaky(schedule *fault.Schedule) string {
 	text := "shrinking stopped: the same schedule first failed and then passed"
 	for i := 1; i < len(ends); i++ {
 		if ends[i].System == nil || ends[0].System == nil || ends[i].End.Hash != ends[0].End.Hash {
-			return text + "; " + tracediff.Explain(ends[0].Sim(), ends[i].Sim())
+			return text + "; " + tracediff.Explain(ends[0].Sim(), ends[i].Sim(), simgo.Available())
 		}
 	}
 	how := "passes"
