@@ -31,7 +31,8 @@ func ExampleModel() {
 	fmt.Println(linear.Map(calls).Check(stale().All()))
 	// Output:
 	// key x: not linearizable: bob get() ok: 1 [5s, 6s]
-	// there was the value 1 from the return of alice put(1) ok [1s, 2s] up to the call of bob get() ok: 1 [5s, 6s]; but there was the value 2 at some moment between the call of alice put(2) ok [3s, 4s] and the return of alice put(2) ok [3s, 4s]
+	// the value must stay 1 from alice put(1) ok [1s, 2s] until bob get() ok: 1 [5s, 6s],
+	// but it was 2 in between, during alice put(2) ok [3s, 4s]
 	// the 2 operations that had returned before have a valid order; with this one added, there is none
 }
 

@@ -101,7 +101,8 @@ func TestMessage(t *testing.T) {
 		c read x 1 @ 5-6`)
 	err := linear.Map(words).Check(h.All())
 	want := `key x: not linearizable: c read(["read","x","1"]) ok [5ns, 6ns]
-there was the value 1 from the return of a write(["write","x","1"]) ok [1ns, 2ns] up to the call of c read(["read","x","1"]) ok [5ns, 6ns]; but there was the value 2 at some moment between the call of b write(["write","x","2"]) ok [3ns, 4ns] and the return of b write(["write","x","2"]) ok [3ns, 4ns]
+the value must stay 1 from a write(["write","x","1"]) ok [1ns, 2ns] until c read(["read","x","1"]) ok [5ns, 6ns],
+but it was 2 in between, during b write(["write","x","2"]) ok [3ns, 4ns]
 the 2 operations that had returned before have a valid order; with this one added, there is none`
 	if err == nil || err.Error() != want {
 		t.Errorf("got\n%v\nwant\n%s", err, want)

@@ -108,7 +108,7 @@ func (z *zones) inARow(list []*cluster) string {
 	var held *cluster // the forward zone that ends last so far
 	for _, c := range list {
 		if held != nil && c.from() < held.to() && (c.forward() || c.to() < held.to()) {
-			return z.describe(held) + "; but " + z.describe(c)
+			return z.describe(held) + ",\nbut " + z.describe(c)
 		}
 		if c.forward() && (held == nil || c.to() > held.to()) {
 			held = c
@@ -121,11 +121,13 @@ func (z *zones) inARow(list []*cluster) string {
 func (z *zones) describe(c *cluster) string {
 	switch {
 	case c.returned < 0:
-		return fmt.Sprintf("there was no value up to the call of %v", z.items[c.called].op)
+		return fmt.Sprintf("there must be no value until %v", z.items[c.called].op)
 	case c.forward():
-		return fmt.Sprintf("there was the value %s from the return of %v up to the call of %v", z.value(c), z.items[c.returned].op, z.items[c.called].op)
+		return fmt.Sprintf("the value must stay %s from %v until %v", z.value(c), z.items[c.returned].op, z.items[c.called].op)
+	case c.called == c.returned:
+		return fmt.Sprintf("it was %s in between, during %v", z.value(c), z.items[c.called].op)
 	}
-	return fmt.Sprintf("there was the value %s at some moment between the call of %v and the return of %v", z.value(c), z.items[c.called].op, z.items[c.returned].op)
+	return fmt.Sprintf("it was %s in between, during both %v and %v", z.value(c), z.items[c.returned].op, z.items[c.called].op)
 }
 
 func (z *zones) value(c *cluster) string {
