@@ -266,7 +266,7 @@ func otherValues(original, shrunk string) (was, is string) {
 		if before[i] == after[i] {
 			continue
 		}
-		if len(before) != len(after) && !strings.ContainsFunc(before[i], unicode.IsDigit) {
+		if len(before) != len(after) && withoutDigits(before[i]) != withoutDigits(after[i]) {
 			break // the words no longer pair up
 		}
 		from := i
@@ -285,6 +285,10 @@ func otherValues(original, shrunk string) (was, is string) {
 	}
 	shown := func(words []string) string { return human.Shorten(artifact.Visible(strings.Join(words, ", ")), 80) }
 	return shown(old), shown(fresh)
+}
+
+func withoutDigits(word string) string {
+	return strings.Join(strings.FieldsFunc(word, unicode.IsDigit), "")
 }
 
 // WriteIndented writes lines, and escapes what a terminal would act on.

@@ -98,6 +98,7 @@ func TestOtherValuesAreNamed(t *testing.T) {
 		{"order 2 is open", "order 1 is open", "order 2", "order 1"},
 		{`ann has "news 2" twice`, `ann has "news 1" twice`, "news 2", "news 1"},
 		{"x=1 was lost at 2.5s", "x=1 was lost at 300ms", "", ""},
+		{"get ok: bob-16 v9 [1.5s, 1.6s]", "get ok: v0 [1.2s, 1.3s]", "", ""},
 		{"the same\nbut 1", "the same\nbut 2", "", ""},
 	} {
 		if was, is := otherValues(c.original, c.shrunk); was != c.was || is != c.is {

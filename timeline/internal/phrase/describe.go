@@ -31,10 +31,32 @@ func Describe(r *kernel.Record) string {
 
 // Terse is Describe without contents.
 func Terse(r *kernel.Record) string {
-	if terse, _ := Phrases(r); terse != "" {
+	switch terse, _ := Phrases(r); {
+	case terse == "":
+		return Shown(r.Kind) + Attrs(r)
+	case r.Kind == "fail":
+		return Fill(terse, r, inOneLine)
+	default:
 		return Fill(terse, r, Attr)
 	}
-	return Shown(r.Kind) + Attrs(r)
+}
+
+// inOneLine is Attr for a text that has several lines, such as the message of a failure.
+func inOneLine(r *kernel.Record, key string) string {
+	a, _ := r.Get(key)
+	var b strings.Builder
+	separator := ""
+	for line := range strings.Lines(a.Text) {
+		if line = strings.TrimSpace(line); line == "" {
+			continue
+		}
+		b.WriteString(separator + line)
+		separator = "; "
+		if strings.ContainsAny(line[len(line)-1:], ",;:.") {
+			separator = " "
+		}
+	}
+	return Shown(b.String())
 }
 
 // Sentence describes a record as a clause with its node, such as "n1 sends ack #1 to c1", that is
