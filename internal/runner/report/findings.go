@@ -27,6 +27,8 @@ type Heading struct {
 	Advice   string // what to change; may be empty
 	IsBrief  bool   // the advice says it all, so only the artifact has the story
 
+	IsPartition bool // the failed calls of its trigger come from a partition
+
 	Story timeline.StoryOptions // how to tell its runs
 }
 
@@ -35,7 +37,7 @@ func (h Heading) String() string {
 	if h.When != "" {
 		return artifact.Visible(h.titleWithFaults())
 	}
-	return h.Trigger.String() + ": " + artifact.Visible(h.Title)
+	return h.triggerName() + ": " + artifact.Visible(h.Title)
 }
 
 func (h Heading) titleWithFaults() string {
@@ -43,6 +45,14 @@ func (h Heading) titleWithFaults() string {
 		return h.Title
 	}
 	return h.Title + ", " + h.When
+}
+
+// triggerName is more exact than the name that accepted entries store.
+func (h Heading) triggerName() string {
+	if h.IsPartition {
+		return "partition"
+	}
+	return h.Trigger.String()
 }
 
 func (h Heading) harm() string { return cmp.Or(string(h.Damage), "failure") }

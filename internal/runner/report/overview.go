@@ -42,6 +42,7 @@ func (rep *Reporter) keepEvidence(j Job, x *run.Result, f *kernel.Failure, saved
 func circumstanceOf(trigger finding.Trigger, injector *fault.Injector) string {
 	faults := injector.Faults()
 	crashes := func(f fault.Fault) bool { return f.Kind == fault.Kill || f.Kind == fault.PowerLoss }
+	isNoPartition := func(f fault.Fault) bool { return !wording.IsPartition(f.Kind) }
 	switch {
 	case trigger == finding.PowerLoss:
 		return "after a power loss"
@@ -51,6 +52,8 @@ func circumstanceOf(trigger finding.Trigger, injector *fault.Injector) string {
 		return "after a restart"
 	case trigger == finding.Shutdown:
 		return "during a shutdown"
+	case trigger == finding.FailedCall && len(faults) > 0 && !slices.ContainsFunc(faults, isNoPartition):
+		return "after a partition"
 	case trigger == finding.FailedCall && len(faults) == 1:
 		place, _ := injector.Place(faults[0].ID)
 		return wording.FailedCall(faults[0].Kind, place)
@@ -118,7 +121,7 @@ func (f *Finding) record() artifact.Finding {
 	record := artifact.Finding{
 		Harm:      f.harm(),
 		Title:     f.titleWithFaults(),
-		Trigger:   cmp.Or(f.When, f.Trigger.String()),
+		Trigger:   cmp.Or(f.When, f.triggerName()),
 		Locations: locationsOf(f.Location),
 		Runs:      f.runs(),
 		Advice:    f.Advice,

@@ -42,6 +42,12 @@ func AtPlace(f *fault.Fault, place fault.Place) string {
 	return victim + " " + what + " " + place.Moment(f.Kind)
 }
 
+// IsPartition reports whether reports call a kind of fault a partition.
+func IsPartition(kind fault.Kind) bool {
+	info, _ := kind.Info()
+	return info.Effects&fault.CutsLinks != 0
+}
+
 // FailedCall describes a fault in a few words, such as "when the response from db is lost". The
 // place is zero if the fault has struck no call.
 func FailedCall(kind fault.Kind, place fault.Place) string {

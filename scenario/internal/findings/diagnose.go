@@ -68,6 +68,7 @@ func (f *inquiry) diagnose(try variant.Try) bool {
 	if !f.knowsTrigger() {
 		f.findTrigger(try, full)
 	}
+	f.IsPartition = f.needsOnlyCuts(try, full)
 	all := accessesOf(full.Sim().Records())
 	switch {
 	case f.Cause.Trigger == finding.Race:

@@ -14,10 +14,11 @@ import (
 
 // facts are what the heading of a finding is made of.
 type facts struct {
-	Cause    finding.Cause
-	Unsynced *Unsynced // nil unless a power loss has caused the failure
-	Advice   string    // points at what to change; may be empty
-	Error    string    // what the program has reported in an outage; may be empty
+	Cause       finding.Cause
+	Unsynced    *Unsynced // nil unless a power loss has caused the failure
+	IsPartition bool      // cuts of the network alone cause the failure
+	Advice      string    // points at what to change; may be empty
+	Error       string    // what the program has reported in an outage; may be empty
 }
 
 // heading is [report.Diagnosis.Describe].
@@ -41,7 +42,7 @@ func (s facts) heading(f *kernel.Failure) report.Heading {
 		reason, _, _ := strings.Cut(s.Advice, "\n")
 		message += "; " + reason
 	}
-	h := report.Heading{Title: message, Replaces: replaced, Advice: s.Advice}
+	h := report.Heading{Title: message, Replaces: replaced, Advice: s.Advice, IsPartition: s.IsPartition}
 	h.Story.IsScenario = true
 	if u := s.Unsynced; u != nil {
 		h.IsBrief = u.Database != "" && !s.Cause.IsCorruption()

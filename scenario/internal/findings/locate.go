@@ -126,8 +126,9 @@ func (f *inquiry) locateUnsynced(full *run.Result, all accesses) {
 }
 
 // locateWrites points at the last write of some requests, for a failure that shows no better line.
+// A partition disturbs no file, so it leaves a write to a file without blame.
 func (f *inquiry) locateWrites(all, own accesses) {
-	if write, ok := own.last(access.isWrite); ok {
+	if write, ok := own.last(access.isWrite); ok && (!f.IsPartition || !write.isFile) {
 		f.Location = all.locationOf(write.lines, finding.Write)
 	}
 }

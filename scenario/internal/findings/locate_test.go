@@ -136,3 +136,14 @@ func TestRaceWithoutAHoldIsAtTheLongestPause(t *testing.T) {
 		t.Errorf("got visit %d of %v, want the third visit of goroutine 1", overtaken, own)
 	}
 }
+
+func TestPartitionBlamesNoFile(t *testing.T) {
+	all := parseAccesses("1 w state store.go:7")
+	all[0].isFile = true
+	for isPartition, want := range map[bool]string{false: "store.go:7", true: ""} {
+		f := &inquiry{facts: facts{IsPartition: isPartition}}
+		if f.locateWrites(all, all); f.Location.At.Place != want {
+			t.Errorf("with IsPartition=%v the location is %q, want %q", isPartition, f.Location.At.Place, want)
+		}
+	}
+}

@@ -11,6 +11,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/system"
 	"github.com/hmdsefi/faultline/internal/runner/variant"
+	"github.com/hmdsefi/faultline/internal/runner/wording"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
 )
@@ -99,6 +100,19 @@ func (f *inquiry) findTrigger(try variant.Try, full *run.Result) {
 		}
 		*f = unsynced
 	}
+}
+
+// needsOnlyCuts reports whether the failed calls that trigger a failure can all come from partitions.
+func (f *inquiry) needsOnlyCuts(try variant.Try, full *run.Result) bool {
+	if f.Cause.Trigger != finding.FailedCall || f.Result.Scenario.HasHungUp {
+		return false
+	}
+	mild := upTo(full.System.Schedule(), finding.FailedCall)
+	cuts := variant.WithoutFaults(mild, func(f fault.Fault) bool { return !wording.IsPartition(f.Kind) })
+	if len(cuts.Faults) == 0 {
+		return false
+	}
+	return size(cuts) == size(mild) || failure.Same(try(f.Replaying(cuts, kernel.LevelHash)).Failure, f.Result.Failure)
 }
 
 // mayNeedOverlap reports whether the scenario cannot know if a failure comes from a race. That holds for a crash, and for
