@@ -2,6 +2,7 @@ package faultline
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/hmdsefi/faultline/internal/runner/world/image"
@@ -204,6 +205,29 @@ func (c *Command) forward(call, host string, port int, address string) *Command 
 // Ready says when each server of the command is ready, see [World.Ready].
 func (c *Command) Ready(probe Probe) *Command {
 	c.world.Ready(probe, c.Nodes()...)
+	return c
+}
+
+// Role gives the servers of the command a role, such as "leader", that follows from what they print. Faults aim at
+// it as at a [World.Role], and stories say who has it. Commands that call Role with the same name share the role.
+//
+// A server has the role once it prints a line that contains gains. It has the role until it prints a line that
+// contains one of loses, or until its process ends. Without loses, it has the role until another server gains it.
+// The texts are no patterns. For hashicorp/raft:
+//
+//	Role("leader", "entering leader state", "entering follower state")
+func (c *Command) Role(name, gains string, loses ...string) *Command {
+	if !c.world.before("Command.Role") {
+		return c
+	}
+	for _, text := range append([]string{gains}, loses...) {
+		if text == "" || strings.Contains(text, "\n") {
+			const format = "faultline: Role(%q) of %s is given the text %q; give it a part of one line that the program prints"
+			c.world.Sim().Misuse(fmt.Errorf(format, name, c.command.Name, text))
+			return c
+		}
+	}
+	c.command.AddRole(name, gains, slices.Clone(loses))
 	return c
 }
 

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/runner/world/machines"
 	"github.com/hmdsefi/faultline/internal/runner/world/supervisor"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simdisk"
@@ -38,10 +39,16 @@ func (w *World) Group(name string, nodes ...*Node) {
 
 // Role names a role, such as "leader", that a server has while has returns true for its program. A
 // third of the random faults that hit servers aim at a role. has must have no side effects: it is
-// called when a fault fires, and never in a replay. It cannot send a request. To learn the state of a
-// command, let a [World.GoClient] ask for that state and keep it in a variable.
+// called when a fault fires, and never decides a fault of a replay. Stories say which callback server
+// has the role, so a run with a full trace also calls has for those servers after every event.
+//
+// has cannot send a request. [Command.Role] reads the role of a command from its log. If the log
+// does not have it, let a [World.GoClient] ask for it and keep it in a variable.
 func (w *World) Role(name string, has func(n *Node) bool) {
-	w.role("Role", name, has, w.parts.Machines.Injector.Role)
+	w.role("Role", name, has, func(name string, has func(*kernel.Node) bool) {
+		w.parts.Machines.Injector.Role(name, has)
+		w.parts.Machines.TraceRole(name, machines.Callback, has)
+	})
 }
 
 // Side is like [World.Role], but random faults ignore it. Faults of [World.Script] name it in

@@ -46,6 +46,7 @@
 //     who holds the lock, and which server has fallen silent;
 //   - failed work: the operations that the failure's message is about, and the flow in which the run failed,
 //     with the last disk operations and the last message of the event that broke an invariant;
+//   - takeovers: who has had a role when the faults began, and who has gained or lost it since;
 //   - hit steps: what a fault has lost, held up or interrupted;
 //   - rival steps: changes by others to a file, an object, a key or a row that the failed work uses;
 //   - concurrent requests: in a run without faults, what the server does for other clients during the failed work;
@@ -78,9 +79,20 @@
 // between them. A poll is a request that timers repeat with the same answer until the end of both runs.
 // Polls are one summary. A power loss strikes out the lost writes that were made for a client.
 //
+// The story of a cluster begins with its situation, such as "the leader n1 is cut off, n2 takes over, n1 returns".
+// Replicas are servers whose names differ only in a number at the end, or that have had a role. The roles come from
+// the trace, and a role that most servers have does not count. Without roles, the story observes two things:
+//
+//   - A replica "takes over the clients" if it serves a kind of request that only the absent replica had served.
+//   - A log line or a record announces a takeover if only the absent replica had printed it, and only one peer prints
+//     it afterward. The story has the last two of the rarest such lines.
+//
+// Such a story leaves out undecoded data that arrives at another replica. It also leaves out frequent log lines,
+// unless they go on after the last return.
+//
 // The story of a scenario begins with its first fault, or with the steps that its check names. Of the client's
-// reads it has only the last read that the failure's message names, and without faults also that read
-// before the step, which may have filled a cache. Nothing counts as missing after the
+// reads it has only the last read that the failure's message names, from the replica that was wrong. Without faults it
+// also has that read before the step, which may have filled a cache. Nothing counts as missing after the
 // passing run has sent a step that the failing run never sends. The client's own restart of the servers is left
 // out, unless the failure needs it. A step of a server has the user's lines, and names its request or job where
 // that changes.

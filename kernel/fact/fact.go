@@ -60,6 +60,10 @@ const (
 	Statements Key[[]Statement] = prefix + "statements"
 	// RoundTrips has the HTTPS requests that programs have begun in an event, in order. It is on go/turns.
 	RoundTrips Key[[]RoundTrip] = prefix + "round-trips"
+	// Roles has the roles that nodes have gained or lost in an event. It is on the last record of that event.
+	Roles Key[[]RoleChange] = prefix + "roles"
+	// Replica names the replica that a read of a scenario asks, unless that is the first replica. It is on op/look.
+	Replica Key[string] = prefix + "replica"
 )
 
 // Add adds a fact to the last record of a run with a full trace. The value must not change afterward. It is encoded
@@ -198,6 +202,13 @@ type LockWait struct {
 	Lock      int         `json:"lock"`
 	LockedAt  string      `json:"locked_at,omitempty"` // empty if the holder is gone
 	Text      string      `json:"text"`                // the line of the failure's message that says the same
+}
+
+// RoleChange says that a node has gained or lost a role, such as "leader".
+type RoleChange struct {
+	Node string `json:"node"`
+	Role string `json:"role"`
+	Has  bool   `json:"has"` // from now on
 }
 
 // Session is a session of a database.

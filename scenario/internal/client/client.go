@@ -131,10 +131,10 @@ func (c *Client) Read() *judge.Reading { return c.ReadingOf(c.SendReads()) }
 // SendReads sends all reads, and returns their answers.
 func (c *Client) SendReads() (answers []*script.Answer) {
 	for _, read := range c.Reads {
-		c.System.AnnounceRead(read.Name)
+		c.System.AnnounceRead(read.Name, read.ReplicaName)
 		got := c.Call(read, c.Session, 0)
 		if c.signsInAgain(got) {
-			c.System.AnnounceRead(read.Name)
+			c.System.AnnounceRead(read.Name, read.ReplicaName)
 			got = c.Call(read, c.Session, 0)
 		}
 		c.Session = c.Session.With(got)
@@ -157,7 +157,7 @@ func (c *Client) SendRead(s script.Session, read int) *script.Answer {
 
 // RereadFrom sends one read with the values of a session.
 func (c *Client) RereadFrom(s script.Session, read int) *judge.Reading {
-	c.System.AnnounceRead(c.Reads[read].Name)
+	c.System.AnnounceRead(c.Reads[read].Name, c.Reads[read].ReplicaName)
 	return c.ReadingOfOne(read, c.Call(c.Reads[read], s, 0))
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/world"
 	"github.com/hmdsefi/faultline/internal/runner/world/machines"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
 	"github.com/hmdsefi/faultline/scenario/internal/judge"
 	"github.com/hmdsefi/faultline/simgo"
 )
@@ -78,11 +79,14 @@ func (s *System) EndRun() {
 	InSimulator(func() { s.Sim.After(0, s.Sim.Stop) })
 }
 
-// AnnounceRead tells the story that the next request only checks the state.
-func (s *System) AnnounceRead(name string) {
+// AnnounceRead tells the story that the next request only checks the state. replica is empty for the first replica.
+func (s *System) AnnounceRead(name, replica string) {
 	sim := s.Sim
 	InSimulator(func() {
 		sim.Emit(sim.Sym("op/look")).On(sim.Node(CustomerNode)).Sym(sim.Sym("read"), sim.Sym(name)).Done()
+		if replica != "" {
+			fact.Replica.Add(sim, replica)
+		}
 	})
 }
 

@@ -205,7 +205,7 @@ func (u *upgrader) readBothReleases(isOldFirst bool) *judge.Reading {
 			if isOld && slices.Contains(u.From.lackingReads, read.Name) {
 				read = script.SkippedRead(read.Name, "the new release")
 			}
-			u.System.AnnounceRead(read.Name)
+			u.System.AnnounceRead(read.Name, read.ReplicaName)
 			answers[i] = u.Call(read, u.Session, 0)
 			u.Session = u.Session.With(answers[i])
 		}

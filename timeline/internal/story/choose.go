@@ -16,7 +16,9 @@ const maxSteps = 32
 // selection chooses the entries that a story has. Most of its methods are [rules].
 type selection struct {
 	*comparison
-	rivals []*entry // see findRivals
+	situation *situation
+	chatter   map[*entry]bool // see situation.findChatter
+	rivals    []*entry        // see findRivals
 }
 
 // rule offers steps to a story, the best first.
@@ -33,6 +35,7 @@ type rule struct {
 var rules = []rule{
 	{offer: (*selection).waitsAtTheEnd, most: 8},
 	{offer: (*selection).failedWork, most: 16, apart: true},
+	{offer: (*selection).takeovers, most: 6},
 	{offer: (*selection).hitSteps, most: 8},
 	{offer: (*selection).migration, most: 8},
 	{offer: (*selection).rivalSteps, most: 2 * maxRivals},
@@ -65,13 +68,14 @@ func (s *selection) choose(most int) []*entry {
 		f.add(e, false, f.lines < most)
 	}
 	room := max(most, f.lines+most/2)
+	s.chatter = s.situation.findChatter()
 	for _, r := range rules {
 		limit, before := room, len(f.groups)
 		if r.fills {
 			limit = most * 2 / 3
 		}
 		for _, e := range r.offer(s) {
-			if !s.isAside(e) && (!r.context || !s.isRoutine(e)) {
+			if !s.isAside(e) && !s.chatter[e] && (!r.context || !s.isRoutine(e)) {
 				f.add(e, r.apart, f.lines < limit && len(f.groups)-before < r.most)
 			}
 		}
@@ -336,7 +340,7 @@ func (s *selection) fewCommonSteps() []*entry {
 func (s *selection) lastWords() []*entry {
 	const each = 2
 	later := map[[2]string]int{}
-	list := s.latestFirst(func(e *entry) bool { return e.role == remark })
+	list := s.latestFirst(func(e *entry) bool { return e.role == remark && !s.chatter[e] })
 	return slices.DeleteFunc(list, func(e *entry) bool {
 		key := [2]string{e.Node, string(e.Kind)}
 		later[key]++

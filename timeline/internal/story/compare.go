@@ -255,8 +255,11 @@ func describeAbsent(group []*entry, example *entry, more bool) string {
 		return fmt.Sprintf("%s, one of %d like it", example.doing(""), len(group))
 	}
 	noun := "request"
-	if example.transaction != nil {
+	switch {
+	case example.transaction != nil:
 		noun = "statement"
+	case example.callback, example.segment: // it may as well be a response
+		noun = "message"
 	}
 	if more {
 		noun = "more " + noun

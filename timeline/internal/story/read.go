@@ -130,6 +130,7 @@ func (rd *reader) readEvent() {
 			rd.logs.readLogs(r.Event)
 		}
 		rd.readRecord(r)
+		rd.readRoles(r)
 	}
 	rd.observed.readCalls(endOfEvent)
 	rd.logs.readLogs(first.Event)

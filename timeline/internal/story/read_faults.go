@@ -35,6 +35,8 @@ type firing struct {
 	id    string
 	kind  fault.KindInfo
 	nodes []string
+	from  []string          // its peers, as the schedule names them
+	over  *entry            // marks where it has ended, and is no step; nil while it goes on
 	place fault.Place       // zero unless it has struck a call
 	lasts bool              // for a time that was set when it began
 	until artifact.Duration // the end of that time
@@ -57,7 +59,7 @@ func (rd *faultReader) readFault(r *kernel.Record) {
 		}
 		kind, _ := fault.Kind(phrase.Attr(r, "kind")).Info()
 		f := &firing{entry: rd.add(r, artifact.StepFault, attached, faultText(r)), id: id, kind: kind,
-			nodes: strings.Fields(phrase.Attr(r, "nodes")), lasts: phrase.Attr(r, "for") != ""}
+			nodes: strings.Fields(phrase.Attr(r, "nodes")), from: strings.Fields(phrase.Attr(r, "peers")), lasts: phrase.Attr(r, "for") != ""}
 		f.flow, f.named, f.until = nil, false, f.Time+artifact.Duration(phrase.Number(r, "for"))
 		if place, ok := fault.RecordedPlace(r); ok {
 			shown := place
@@ -84,10 +86,17 @@ func (rd *faultReader) readFault(r *kernel.Record) {
 			if f.id == id && f.kind.Kind == fault.Upgrade && f.lasts {
 				f.with = append(f.with, rd.add(r, artifact.StepFault, attached, "the upgrade on "+strings.Join(f.nodes, ", ")+" is rolled back"))
 			}
+			if f.id == id {
+				f.over = rd.newEntry(r, artifact.StepFault, attached, "")
+			}
 			return f.id == id
 		})
 	case "fault/quiet":
-		rd.active, rd.quietAt = nil, rd.add(r, artifact.StepFault, attached, "the faults are over")
+		rd.quietAt = rd.add(r, artifact.StepFault, attached, "the faults are over")
+		for _, f := range rd.active {
+			f.over = rd.quietAt
+		}
+		rd.active = nil
 	}
 }
 

@@ -25,6 +25,7 @@ type flow struct {
 
 	function string            // of its operation
 	look     string            // the name of its read, see clientReader.readLook
+	replica  string            // that this read asks; empty for the first replica
 	began    artifact.Duration // of a flow that is served
 	returned artifact.Duration // of its operation; 0 until then
 	read     []use             // files that it has opened or read

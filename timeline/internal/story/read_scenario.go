@@ -6,6 +6,7 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
 	"github.com/hmdsefi/faultline/timeline/internal/phrase"
 )
 
@@ -34,6 +35,7 @@ func (rd *clientReader) dropProbes() {
 // readLook begins the flow of a look: a read with which the client of a scenario checks the state.
 func (rd *clientReader) readLook(r *kernel.Record) {
 	rd.now = thread{flow: &flow{served: true, look: phrase.Attr(r, "read"), began: artifact.Duration(r.Time)}}
+	rd.now.flow.replica, _ = fact.Replica.Of(r)
 	rd.looks = append(rd.looks, rd.now.flow)
 }
 
@@ -48,10 +50,7 @@ func (rd *clientReader) dropLooks() {
 		rd.failing = rd.witness(f.Message)
 		rd.markSteps(f.Check)
 		rd.markEarlierLook()
-		isKeptWhole = slices.ContainsFunc(rd.entries, func(e *entry) bool {
-			isRequest := e.flow == rd.failing && e.Kind == artifact.StepRequest && e.role == primary && rd.node(e.Node).client
-			return isRequest && (e.response == nil || strings.HasPrefix(e.response.Text, "5"))
-		})
+		isKeptWhole = rd.isUnanswered(rd.failing)
 	}
 	rd.entries = slices.DeleteFunc(rd.entries, func(e *entry) bool {
 		if e.flow == nil || e.flow.look == "" || e.flow.about || e.role == required || e.standsAlone() || e.final {
@@ -89,20 +88,50 @@ func (rd *clientReader) markEarlierLook() {
 		return
 	}
 	for _, f := range slices.Backward(rd.looks) {
-		if f.look == rd.failing.look && f.began <= rd.preparedAt {
+		if f.look == rd.failing.look && f.replica == rd.failing.replica && f.began <= rd.preparedAt {
 			f.about = true
 			return
 		}
 	}
 }
 
-// witness returns the last look of the read that the failure's message names first, or nil.
-func (rd *clientReader) witness(message string) (found *flow) {
+// witness returns the last look of the read that the failure's message names first, or nil. Among the replicas that the
+// read asks, it picks the one that the message names first. A message names every replica but the first.
+func (rd *clientReader) witness(message string) *flow {
+	last := firstNamed(rd.looks, message, func(f *flow) string { return f.look + " " })
+	if last == nil {
+		return nil
+	}
+	looks := slices.DeleteFunc(slices.Clone(rd.looks), func(f *flow) bool { return f.look != last.look })
+	if named := firstNamed(looks, message, func(f *flow) string { return "on " + f.replica + ", " }); named != nil {
+		return named
+	}
+	if rd.isUnanswered(last) {
+		return last
+	}
+	for _, f := range slices.Backward(looks) {
+		if f.replica == "" {
+			return f
+		}
+	}
+	return last
+}
+
+// firstNamed returns the last look among those whose name comes first in a message, or nil.
+func firstNamed(looks []*flow, message string, nameOf func(*flow) string) (found *flow) {
 	first := len(message)
-	for _, f := range rd.looks {
-		if i := strings.Index(message, f.look+" "); i >= 0 && i <= first {
+	for _, f := range looks {
+		if i := strings.Index(message, nameOf(f)); i >= 0 && i <= first {
 			found, first = f, i
 		}
 	}
 	return found
+}
+
+// isUnanswered reports whether a request of a look has got no response, or a server error.
+func (rd *clientReader) isUnanswered(look *flow) bool {
+	return slices.ContainsFunc(rd.entries, func(e *entry) bool {
+		isRequest := e.flow == look && e.Kind == artifact.StepRequest && e.role == primary && rd.node(e.Node).client
+		return isRequest && (e.response == nil || strings.HasPrefix(e.response.Text, "5"))
+	})
 }

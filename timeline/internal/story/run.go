@@ -27,6 +27,7 @@ type run struct {
 	strays  []*entry // the messages whose fate no fault explains
 	quietAt *entry   // the beginning of the quiet phase
 	losses  []keyLoss
+	roles   []roleChange
 	upgrade *entry // where the last node gets the new release; may be nil
 
 	switches []*entry        // the unusual decisions of the scheduler

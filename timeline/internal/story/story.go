@@ -54,7 +54,7 @@ func stepsOf(rn *run, o Options) []artifact.Step {
 	}
 
 	compared := newComparison(rn, o)
-	s, nr := &selection{comparison: compared}, &narrator{compared}
+	s, nr := &selection{comparison: compared, situation: findSituation(rn)}, &narrator{compared}
 	s.findRivals()
 	polls := nr.pollSummaries(s.dropPolls())
 	chosen := s.choose(most)
@@ -67,5 +67,5 @@ func stepsOf(rn *run, o Options) []artifact.Step {
 	}
 	verdict := verdictOf(rn)
 	verdict.Repeats = verdict.Repeats || o.IsScenario // a finding begins with its message
-	return append(nr.steps(chosen, slices.Concat(cuts, polls)), verdict)
+	return slices.Concat(s.situation.summary(), nr.steps(chosen, slices.Concat(cuts, polls)), []artifact.Step{verdict})
 }

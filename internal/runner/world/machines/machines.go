@@ -53,6 +53,7 @@ type Set struct {
 	all      []*Machine // by index; nil for a node that was added directly to the kernel
 	groups   []artifact.Group
 	roles    map[string]bool // and sides, by name
+	tracer   *roleTracer     // nil until a role is traced
 	spares   []*Machine
 	noJitter bool // the network has no jitter
 	started  bool // the setup is over

@@ -48,6 +48,7 @@ type Set struct {
 	servers  []string            // nodes whose programs should not end
 	jobs     []*machines.Machine // whose programs end in the start-up phase
 	commands []*Command
+	roles    []*loggedRole
 
 	remarks []run.Remark
 	timers  []simgo.Timer      // that are longer than the run
@@ -198,6 +199,9 @@ func (p *Set) Configure(c run.Config, maxDelay time.Duration) {
 	p.Logs = logs.Recorder{Keep: c.Level == kernel.LevelFull, Display: c.Display}
 	p.Runtime.OnOutput = func(n *kernel.Node, stream int, b []byte) []byte {
 		c.Debugger.Output(n, stream, b)
+		for _, role := range p.roles {
+			role.hear(n, stream, b)
+		}
 		return p.Logs.Write(n, stream, b)
 	}
 }

@@ -114,6 +114,7 @@ func (p *Set) Remark(quiet kernel.Time) {
 		return
 	}
 	p.remarkOnRefusals()
+	p.remarkOnRoles()
 	for _, w := range p.Runtime.Warnings() {
 		p.AddRemark(run.Remark{Times: w.Goroutines, Most: true, Text: w.Text, IsNote: w.IsNote})
 	}
