@@ -69,6 +69,7 @@ func (s *Summary) tried() (list []artifact.Tried) {
 	add(nounFor(len(sites), "call site"), len(sites), struck)
 	seeds := s.Runs - s.Pins
 	add(nounFor(seeds, "random seed"), seeds, seeds)
+	add(nounFor(s.Behind, "repeat")+" with fewer faults", s.Behind, s.Behind)
 	add(s.pinsNoun(), s.Pins, s.Pins)
 	return list
 }
