@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -17,6 +18,12 @@ import (
 )
 
 func findingScenarios() map[string]scenario {
+	kills := fault.Rules{{
+		Kind:   fault.Kill,
+		Every:  20 * time.Millisecond,
+		For:    fault.Span{Min: time.Millisecond, Max: time.Millisecond},
+		Target: fault.Target{Group: "servers"},
+	}}
 	// The server fails soon after each restart, and that hides a failure near the end of the run.
 	twoBugs := func(_ *testing.T, w *World) {
 		w.Server("n1", Main(func(n *Node, p *kernel.Proc) {
@@ -26,14 +33,20 @@ func findingScenarios() map[string]scenario {
 			p.Sleep(time.Hour)
 		}))
 		w.Sim().After(1900*time.Millisecond, func() { w.Fail("late", "the lease has run out") })
-		w.Faults(fault.Rules{{
-			Kind:   fault.Kill,
-			Every:  20 * time.Millisecond,
-			For:    fault.Span{Min: time.Millisecond, Max: time.Millisecond},
-			Target: fault.Target{Group: "servers"},
-		}})
+		w.Faults(kills)
 	}
-	return map[string]scenario{"two-bugs": {setup: twoBugs}}
+	// The bug needs a certain draw, and an edit only changes which draw that is.
+	unluckyDraw := func(_ *testing.T, w *World) {
+		isUnlucky := strconv.Itoa(w.Rand("shard").IntN(3)) == os.Getenv("UNLUCKY")
+		w.Server("n1", Main(func(n *Node, p *kernel.Proc) {
+			if n.Boot() > 1 && isUnlucky {
+				w.Fail("durable", "the count is forgotten")
+			}
+			p.Sleep(time.Hour)
+		}))
+		w.Faults(kills)
+	}
+	return map[string]scenario{"two-bugs": {setup: twoBugs}, "unlucky-draw": {setup: unluckyDraw}}
 }
 
 // runWithBudget runs a scenario without a number of seeds.
@@ -93,6 +106,16 @@ func TestBudgetFindsTheBugBehindAFrequentBug(t *testing.T) {
 	}
 }
 
+func TestRecheckFindsABugThatNeedsAnotherDraw(t *testing.T) {
+	t.Parallel()
+	_, dir := runWithBudget(t, "unlucky-draw", "UNLUCKY=0").findings(t)
+	list := "FAULTLINE_RECHECK=" + filepath.Join(dir, recheck.FileName)
+	runScenario(t, "unlucky-draw", list, "FAULTLINE_SHRINK=off", "UNLUCKY=1").
+		wants(t, "finding 1: still there: it fails with other draws")
+	fixed := runScenarioArgs(t, "unlucky-draw", []string{"-test.run=^TestScenario$", "-test.v"}, list, "UNLUCKY=none")
+	fixed.wants(t, "finding 1: fixed")
+}
+
 func TestSearchStopsAtItsFirstFailure(t *testing.T) {
 	t.Parallel()
 	for _, setting := range []string{"FAULTLINE_SEEDS=30", "FAULTLINE_KEEP_GOING=0"} {
@@ -111,4 +134,10 @@ func TestFindingsAreAnnotated(t *testing.T) {
 	o := runWithBudget(t, "two-bugs", "FAULTLINE_SHRINK=off", "GITHUB_ACTIONS=true", "GITHUB_WORKSPACE="+workspace,
 		"GITHUB_STEP_SUMMARY="+filepath.Join(workspace, "summary"))
 	o.wants(t, "::error title=failed check in TestScenario/#00::durable: ", "::late: ")
+	summary, err := os.ReadFile(filepath.Join(workspace, "summary"))
+	for _, part := range []string{"2 findings in ", "| 2 | failed check | ", "FAULTLINE_SEED=", " with fewer faults\n"} {
+		if !strings.Contains(string(summary), part) {
+			t.Errorf("the summary of the job lacks %q (error %v):\n%s", part, err, summary)
+		}
+	}
 }

@@ -118,6 +118,35 @@ func TestAgentFromSeedToPin(t *testing.T) {
 	}
 }
 
+// An agent reads the findings of a written test, and learns from recheck which of its edits are fixes.
+func TestAgentChecksItsFixes(t *testing.T) {
+	enterSwept(t, "twobugs")
+	t.Setenv("FAULTLINE_ARTIFACTS", t.TempDir())
+	search := exec.CommandContext(t.Context(), "go", "test", "-count=1", ".")
+	search.Env = append(os.Environ(), "FAULTLINE_BUDGET=20ms")
+	if out, _ := search.CombinedOutput(); !strings.Contains(string(out), "2 findings in ") {
+		t.Fatalf("the planted bugs were not found:\n%s", out)
+	}
+	a := connect(t)
+	field := func(text, name string) string {
+		t.Helper()
+		m := regexp.MustCompile(`"` + name + `": "([^"]+)"`).FindStringSubmatch(text)
+		if m == nil {
+			t.Fatalf("the answer has no %s:\n%s", name, text)
+		}
+		return m[1]
+	}
+
+	list := a.ask("list_findings", nil)
+	a.wants(list, "the lease is held twice, after kill on lease", "durable: the count is forgotten, after kill on store")
+	first := a.ask("read_finding", map[string]any{"dir": field(list, "dir"), "number": 1})
+	a.wants(first, `"place": "twobugs_test.go:`, `"story"`, `"replay"`)
+	a.wants(a.ask("read_story", map[string]any{"dir": field(first, "artifact")}), "the lease is held twice")
+
+	t.Setenv("TWOBUGS_VERSION", "edited")
+	a.wants(a.ask("recheck", nil), `"finding":1,"verdict":"fixed"`, `"finding":2,"verdict":"still there"`)
+}
+
 // example copies the key-value example into a workspace of its own, so that
 // pins do not go into the repository, and returns the folder of its module.
 func example(t *testing.T) string {

@@ -51,6 +51,9 @@ type Policy struct {
 	Postpones bool
 	// HasShortSchedules says that a failure needs few runs to shrink. So shrinking is patient, and starts no workers.
 	HasShortSchedules bool
+	// HasExactNeighbors says that [Kind.Near] lists the other timings of a failure. So faultline recheck tries similar
+	// schedules only if the recorded schedule no longer applies.
+	HasExactNeighbors bool
 	// NoRecheck says why faultline recheck can prove no fix. It is empty if it can.
 	NoRecheck string
 }

@@ -23,9 +23,9 @@ type neighbors struct {
 	shared   int   // further required runs have passed already, for another schedule
 }
 
-// neighborsOf lists the runs near a job's schedule. hasDrifted says that the schedule has not
-// applied as it was recorded.
-func (s *Sweep) neighborsOf(t *testing.T, j job, hasDrifted bool) (n neighbors) {
+// neighborsOf lists the runs near a job's schedule. wantsSimilar adds schedules with
+// the same faults and other draws.
+func (s *Sweep) neighborsOf(t *testing.T, j job, wantsSimilar bool) (n neighbors) {
 	t.Helper()
 	recorded := pins.Recorded{Schedule: j.replay, Expect: j.expect, IsPin: j.pinned}
 	recorded.Survey = func() *fault.Survey { return s.surveyFor(t, j, recorded.Phase()) }
@@ -39,7 +39,7 @@ func (s *Sweep) neighborsOf(t *testing.T, j job, hasDrifted bool) (n neighbors) 
 		isListed[key] = true
 	}
 	n.shared = len(isListed) - len(n.required)
-	if hasDrifted {
+	if wantsSimilar {
 		n.similar = j.allNear(pins.Similar(j.replay, s.Options.Duration, s.Options.Quiet))
 	}
 	return n

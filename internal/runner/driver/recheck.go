@@ -164,7 +164,8 @@ func (s *Sweep) retry(t *testing.T, sus *suspect) {
 		if sus.Runs[i].IsRepeat && !hasDrifted {
 			continue
 		}
-		nearby := s.neighborsOf(t, j, hasDrifted)
+		// A schedule can apply in full and still miss its bug, because an edit has changed what the program draws.
+		nearby := s.neighborsOf(t, j, hasDrifted || !s.policy.HasExactNeighbors)
 		_, tries := s.searchNear(t, nearby, func(a *attempt) bool { return s.attribute(t, sus, a) })
 		sus.passes += tries + nearby.shared
 	}

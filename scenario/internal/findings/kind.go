@@ -50,6 +50,7 @@ var nodeNames = run.NodeNames{"customer": "client"}
 func (k *Kind) Prepare(s *driver.Sweep) (driver.Policy, error) {
 	policy, err := k.Kind.Prepare(s)
 	policy.References, policy.Postpones, policy.HasShortSchedules = k.Engine, true, true
+	policy.HasExactNeighbors = true
 	k.HasOverview, policy.GoesOnAfterFindings = true, false // Options.KeepGoing decides
 
 	execute := k.Engine.Wrap(s.Options.Execute)
