@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/recheck"
 	"github.com/hmdsefi/faultline/kernel"
 )
@@ -46,7 +48,64 @@ func findingScenarios() map[string]scenario {
 		}))
 		w.Faults(kills)
 	}
-	return map[string]scenario{"two-bugs": {setup: twoBugs}, "unlucky-draw": {setup: unluckyDraw}}
+	// A check relies on a script that the fault budget would not allow.
+	scriptedOutage := func(_ *testing.T, w *World) {
+		const outage = 1200 * time.Millisecond
+		restarted := map[string]bool{}
+		for _, name := range []string{"n1", "n2", "n3"} {
+			w.Server(name, Main(func(n *Node, p *kernel.Proc) {
+				if restarted[name] = n.Boot() > 1; restarted[name] && w.Sim().Now() < kernel.Time(outage) {
+					w.Fail("durable", "the count is forgotten")
+				}
+				p.Sleep(time.Hour)
+			}))
+			w.Script(fault.Fault{ID: os.Getenv("ID_OF_" + name), Kind: fault.Kill, At: outage, For: time.Millisecond, Nodes: []string{name}})
+		}
+		w.Sim().After(1900*time.Millisecond, func() {
+			if !restarted["n1"] || !restarted["n2"] || !restarted["n3"] {
+				w.Fail("restarted", "the script has not run")
+			}
+		})
+		w.Faults(kills)
+	}
+	twoPanics := func(_ *testing.T, w *World) {
+		w.Server("n1", Main(func(n *Node, p *kernel.Proc) {
+			if n.Boot() > 1 {
+				panic("planted after a restart")
+			}
+			p.Sleep(time.Second)
+			panic("planted without a fault")
+		}))
+		if isKilled := w.Rand("kills").IntN(4) == 0; isKilled {
+			w.Script(fault.Fault{Kind: fault.Kill, At: time.Millisecond, For: time.Millisecond, Nodes: []string{"n1"}})
+		}
+		w.Faults(fault.Rules{})
+	}
+	// One check fails in the same words for two bugs. A pause reaches the first, and a kill reaches the second.
+	twoCauses := func(_ *testing.T, w *World) {
+		w.Server("n1", Main(func(n *Node, p *kernel.Proc) {
+			began := w.Sim().Now()
+			p.Sleep(time.Second)
+			wasPaused := w.Sim().Now().Sub(began) > 1100*time.Millisecond
+			if wasPaused && os.Getenv("FIXED") == "" || n.Boot() > 1 && os.Getenv("FIXED") != "both" {
+				w.Fail("count", "the count is wrong")
+			}
+			p.Sleep(time.Hour)
+		}))
+		f := fault.Fault{Kind: fault.Pause, At: 900 * time.Millisecond, For: 400 * time.Millisecond, Nodes: []string{"n1"}}
+		if w.Rand("kills").IntN(4) == 0 {
+			f.Kind, f.At = fault.Kill, time.Millisecond
+		}
+		w.Script(f)
+		w.Faults(fault.Rules{})
+	}
+	return map[string]scenario{
+		"two-bugs":        {setup: twoBugs},
+		"unlucky-draw":    {setup: unluckyDraw},
+		"scripted-outage": {setup: scriptedOutage},
+		"two-panics":      {setup: twoPanics},
+		"two-causes":      {setup: twoCauses},
+	}
 }
 
 // runWithBudget runs a scenario without a number of seeds.
@@ -103,6 +162,44 @@ func TestBudgetFindsTheBugBehindAFrequentBug(t *testing.T) {
 	runScenario(t, "two-bugs", "FAULTLINE_ARTIFACTS="+o.root, "FAULTLINE_SHRINK=off")
 	if _, err := os.Stat(filepath.Join(dir, recheck.FileName)); err == nil {
 		t.Error("the list for recheck is still there")
+	}
+}
+
+func TestRetryKeepsTheScript(t *testing.T) {
+	t.Parallel()
+	for _, id := range []string{"ID_OF_n1=", "ID_OF_n1=outage"} {
+		runWithBudget(t, "scripted-outage", id).wants(t, "1 finding in ", "durable: ")
+	}
+}
+
+func TestPanicsInOneFunctionAreTwoFindings(t *testing.T) {
+	t.Parallel()
+	runWithBudget(t, "two-panics", "FAULTLINE_SHRINK=off").wants(t, "2 findings in ", "planted after a restart", "planted without a fault")
+}
+
+func TestRunWithOtherFaultsGetsAReport(t *testing.T) {
+	t.Parallel()
+	o := runWithBudget(t, "two-causes")
+	if n := strings.Count(o.text, "artifact: "); n != 2 {
+		t.Errorf("%d failures have a report, want one for each bug:\n%s", n, o.text)
+	}
+	all, dir := o.findings(t)
+	if len(all.Findings) != 1 || len(all.Findings[0].Related) != 1 {
+		t.Errorf("want one finding with one related failure:\n%s", o.text)
+	}
+	list := "FAULTLINE_RECHECK=" + filepath.Join(dir, recheck.FileName)
+	runScenario(t, "two-causes", list, "FAULTLINE_SHRINK=off", "FIXED=first").wants(t, "finding 1: still there")
+	runScenarioArgs(t, "two-causes", []string{"-test.run=^TestScenario$"}, list, "FIXED=both").wants(t, "finding 1: fixed")
+}
+
+func TestFailureOfARetryHasAResult(t *testing.T) {
+	t.Parallel()
+	results := filepath.Join(t.TempDir(), "results")
+	runWithBudget(t, "two-bugs", "FAULTLINE_SHRINK=off", "FAULTLINE_RESULTS="+results)
+	lines, _, err := protocol.ReadLines[protocol.Result](results, 0)
+	retries := slices.DeleteFunc(lines, func(l protocol.Result) bool { return !l.FewerFaults })
+	if err != nil || len(retries) != 1 || retries[0].Check != "late" {
+		t.Errorf("the lines of retries are %+v (error %v), want one for the check late", retries, err)
 	}
 }
 

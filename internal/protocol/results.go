@@ -35,6 +35,9 @@ type Result struct {
 	Finding int    `json:"finding,omitempty"` // counts the findings of FAULTLINE_RECHECK from 1
 	Verdict string `json:"verdict,omitempty"`
 
+	// FewerFaults marks a further line of a seed. The seed has this failure without the faults of another finding.
+	FewerFaults bool `json:"fewer_faults,omitempty"`
+
 	HasSites bool `json:"has_sites,omitempty"` // the test has ordinary programs and rules for faults at their calls
 }
 

@@ -42,6 +42,7 @@ func (a *attempt) behind() *attempt {
 	rest, f := *a, a.sifted.New
 	rest.run, rest.recipe.Excused = f.Result, f.Config.Excused
 	rest.job.replay, rest.recipe.Replay = f.Config.Replay, f.Config.Replay
+	rest.recipe.FaultsOnly, rest.recipe.Scripted = f.Config.FaultsOnly, f.Config.Scripted
 	if d := f.Diagnosis; d != nil && d.Cause.IsKnown() {
 		rest.job.cause = &d.Cause
 	}

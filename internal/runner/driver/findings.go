@@ -88,8 +88,9 @@ func (f *findings) add(a *attempt, runs int, isTold bool) *sighting {
 	if s.isPending && !a.job.ofSites {
 		s.seed = a.run
 	}
+	hasOtherFaults := len(f.reportsToCompare(a)) > 0 && f.toldBefore(a) == nil
 	for _, known := range f.all {
-		if known.standsFor(s) {
+		if !hasOtherFaults && known.standsFor(s) {
 			known.runs += runs
 			return s
 		}
@@ -113,18 +114,56 @@ func (f *findings) addTold(a *attempt) {
 	}
 }
 
+// mostReports is how many seeds get a report for one failure. Many kinds of fault can reach one bug, and each report
+// takes a shrink.
+const mostReports = 4
+
 // toldBefore returns the sighting whose report also stands for the failure of a run, or nil.
-func (f *findings) toldBefore(x *run.Result) *sighting {
+func (f *findings) toldBefore(a *attempt) *sighting {
 	if len(f.all) == 0 {
 		return nil
 	}
-	glance := f.kind.Glance(x)
+	glance := f.kind.Glance(a.run)
+	if glance == nil {
+		return nil
+	}
+	if reports := f.reportsToCompare(a); len(reports) > 0 {
+		for _, known := range reports {
+			if known.HasNeededFaults(a.run) {
+				return known
+			}
+		}
+		if len(reports) < mostReports {
+			return nil
+		}
+		return reports[0]
+	}
 	for _, known := range f.all {
-		if glance != nil && known.isTold && known.Cause.Joins(glance.Cause) {
+		if known.isTold && known.Cause.Joins(glance.Cause) {
 			return known
 		}
 	}
 	return nil
+}
+
+// reportsToCompare returns the sightings that have the failure of a run, and know which faults they need. It returns
+// none for a run at a call site, which becomes a member of its finding without a report.
+func (f *findings) reportsToCompare(a *attempt) (reports []*sighting) {
+	for _, known := range f.all {
+		if !a.job.ofSites && known.HasNeededFaults != nil && failure.Same(known.failure, a.run.Failure) {
+			reports = append(reports, known)
+		}
+	}
+	return reports
+}
+
+// addRepeat counts a run for whose failure the report of a sighting stands.
+func (f *findings) addRepeat(a *attempt, told *sighting) {
+	if told.HasNeededFaults != nil && f.kind.Glance(a.run).IsVague {
+		told.runs++
+		return
+	}
+	f.add(a, 1, true)
 }
 
 // noteReport keeps what the report of a failure has shown. recorded is that failure after its second run.

@@ -29,7 +29,7 @@ func (s *Sweep) isTold(a *attempt) bool {
 	if !isRepeatable || s.isUsersOwn(a.job) || a.job.heading != nil {
 		return false
 	}
-	return s.findings.toldBefore(a.run) != nil ||
+	return s.findings.toldBefore(a) != nil ||
 		s.Summary.Failures.Find(failure.KeyOf(a.run.Failure), string(a.job.faultKind(a.run.Failure))) != nil
 }
 
@@ -37,8 +37,8 @@ func (s *Sweep) isTold(a *attempt) bool {
 func (s *Sweep) countRepeat(t *testing.T, a *attempt) (first string) {
 	t.Helper()
 	s.countFailed(t, a.job, a.run)
-	if told := s.findings.toldBefore(a.run); told != nil {
-		s.findings.add(a, 1, true)
+	if told := s.findings.toldBefore(a); told != nil {
+		s.findings.addRepeat(a, told)
 		return told.job.name
 	}
 	return s.count(a.job, a.run.Failure)
@@ -107,7 +107,11 @@ func (s *Sweep) finish(t *testing.T, a *attempt) {
 		t.Fatalf("faultline: the setup is wrong, nothing was run: %v", x.SetupErr)
 	}
 	s.compareHosts(t, j, x)
-	if a.disputed() {
+	switch {
+	case !a.disputed():
+	case a.verdict.CalledError && s.policy.GoesOnAfterFindings && s.T.Failed(): // only the worker could detect that call
+		s.runner.noteErrorCall(x)
+	default:
 		s.runner.disagree(t, r, x, a.verdict)
 	}
 	s.reportRun(t, a)

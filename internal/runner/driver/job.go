@@ -37,13 +37,13 @@ type job struct {
 	cause    *finding.Cause      // of its failure, if that has a diagnosis; may be nil
 	leadSeed bool                // the first of the seeds that the test's name decides
 
-	search   bool // it is an enumerated schedule
-	ofSites  bool // the search of call sites has made it, and counts it
-	isBehind bool // it repeats a seed without the faults of a finding
+	search  bool // it is an enumerated schedule
+	ofSites bool // the search of call sites has made it, and counts it
+	isRetry bool // it repeats a seed without the faults of a finding
 }
 
 // countsAsSeed reports whether the summary counts the job among the seeds and the pins.
-func (j job) countsAsSeed() bool { return !j.ofSites && !j.isBehind }
+func (j job) countsAsSeed() bool { return !j.ofSites && !j.isRetry }
 
 // variant distinguishes runs of the same seed, so that the replay of a schedule does not replace
 // the artifact of the seed.

@@ -58,15 +58,18 @@ func (f *findings) toRecheck(group []*sighting) recheck.Finding {
 		}
 		key := fmt.Sprint(schedules[0].Expect.Check, s.Cause.Damage, s.Cause.Trigger)
 		keys := []string{key, key + s.Location.At.Place + s.heading().When}
-		if isListed[keys[1]] || isListed[key] && !s.job.ofSites { // a seed adds only needless faults
+		hasOwnFaults := s.HasNeededFaults != nil
+		if !hasOwnFaults && (isListed[keys[1]] || isListed[key] && !s.job.ofSites) { // a seed adds only needless faults
 			continue
 		}
 		isListed[keys[0]], isListed[keys[1]] = true, true
-		for _, schedule := range schedules {
+		hasDamage := func(r recheck.Run) bool { return r.Damage == string(s.Cause.Damage) }
+		for i, schedule := range schedules {
+			mayBeOtherBug := hasOwnFaults && i == 0
 			listed.Runs = append(listed.Runs, recheck.Run{
 				Schedule: schedule.Encode(),
 				Damage:   string(s.Cause.Damage),
-				IsRepeat: slices.ContainsFunc(listed.Runs, func(r recheck.Run) bool { return r.Damage == string(s.Cause.Damage) }),
+				IsRepeat: !mayBeOtherBug && slices.ContainsFunc(listed.Runs, hasDamage),
 			})
 		}
 	}

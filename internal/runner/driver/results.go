@@ -29,12 +29,12 @@ func (s *Sweep) results(t *testing.T, j job, x *run.Result) {
 	if s.Env.From != nil && s.Summary.NewlyMet { // a campaign may kill this process and still count its seeds
 		s.saveCoverage(t)
 	}
-	if s.Env.Results == "" || j.isBehind { // its seed has a line already
+	if s.Env.Results == "" {
 		return
 	}
 	line := protocol.Result{
 		Test: s.Test.Name, Package: s.Test.Package, Seed: env.FormatSeed(j.run.Seed), Guided: j.run.Guided(), Result: "pass",
-		TimeNs: int64(x.End.Time), Event: x.Begun, HasSites: s.Summary.HasSites,
+		TimeNs: int64(x.End.Time), Event: x.Begun, HasSites: s.Summary.HasSites, FewerFaults: j.isRetry,
 	}
 	if x.End.Hash != (kernel.Result{}).Hash { // it is not known of a run that was abandoned
 		line.Hash = hex.EncodeToString(x.End.Hash[:])

@@ -61,17 +61,7 @@ func (rn *runner) try(t *testing.T, r run.Config, again bool) *run.Result {
 	x := rn.execute(t, r)
 	isUnexplained := x.Failure == nil && x.SetupErr == nil && x.References.DataRace == nil
 	if isUnexplained && rn.T.Failed() && !failedBefore {
-		rn.failureMasked = true
-		x.Failure = &kernel.Failure{
-			Kind:    failure.KindError,
-			Check:   failure.KindError,
-			Time:    x.End.Time,
-			Event:   x.End.Events,
-			Message: "the code under test called t.Error or t.Fail, or t.FailNow in a deferred call; its text is in the output of the test",
-		}
-		if rn.HasRaceDetector() {
-			x.Failure.Message += "\na data race outside of ordinary programs has the same effect"
-		}
+		rn.noteErrorCall(x)
 	}
 	if x.Failure == nil && x.SetupErr == nil && again {
 		r.Silent = true
@@ -87,6 +77,22 @@ func (rn *runner) try(t *testing.T, r run.Config, again bool) *run.Result {
 		}
 	}
 	return x
+}
+
+// noteErrorCall fails a run that has called t.Error. Package testing shows such a call only if it is the first failure
+// of the test in this process.
+func (rn *runner) noteErrorCall(x *run.Result) {
+	rn.failureMasked = true
+	x.Failure = &kernel.Failure{
+		Kind:    failure.KindError,
+		Check:   failure.KindError,
+		Time:    x.End.Time,
+		Event:   x.End.Events,
+		Message: "the code under test called t.Error or t.Fail, or t.FailNow in a deferred call; its text is in the output of the test",
+	}
+	if rn.HasRaceDetector() {
+		x.Failure.Message += "\na data race outside of ordinary programs has the same effect"
+	}
 }
 
 // reasonToStop says why no seed can run after one that has failed. It returns "" if one can.

@@ -129,7 +129,7 @@ func (l *loop) runSeeds() bool {
 			l.conclude(t, a)
 		case l.sweep.isTold(a):
 			l.sweep.countRepeat(t, a)
-			hidden = l.sweep.lookBehind(t, a)
+			hidden = l.sweep.retryWithoutKnownFaults(t, a)
 			l.learn(a)
 		default:
 			failed = a

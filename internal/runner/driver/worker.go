@@ -45,15 +45,16 @@ func replyOf[T any](c *pool.Call) (reply *T) {
 
 // verdict is what a worker says about a seed.
 type verdict struct {
-	Failure string          // headline of the failure; empty if the run passed
-	Timeout bool            // the run took too much real time, which says little about the seed
-	Race    *kernel.Failure // the failure, if it is a data race
-	End     kernel.Result
-	Begun   uint64
-	Took    time.Duration // real time
-	CPU     time.Duration
-	Did     report.Totals // empty if the run failed
-	Outcome *search.Outcome
+	Failure     string          // headline of the failure; empty if the run passed
+	Timeout     bool            // the run took too much real time, which says little about the seed
+	CalledError bool            // the failure is a call of t.Error
+	Race        *kernel.Failure // the failure, if it is a data race
+	End         kernel.Result
+	Begun       uint64
+	Took        time.Duration // real time
+	CPU         time.Duration
+	Did         report.Totals // empty if the run failed
+	Outcome     *search.Outcome
 
 	output []byte // what the run printed
 }
@@ -125,7 +126,7 @@ func (w *worker) judge(t *testing.T, r *search.Run) verdict {
 	case x.SetupErr != nil:
 		v.Failure = x.SetupErr.Error()
 	case x.Failure != nil:
-		v.Failure = failure.Headline(x.Failure)
+		v.Failure, v.CalledError = failure.Headline(x.Failure), x.Failure.Kind == failure.KindError
 		if failure.IsDataRace(x.Failure) {
 			v.Race = x.Failure
 		}

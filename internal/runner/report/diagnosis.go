@@ -20,8 +20,12 @@ type Diagnosis struct {
 	// IsVague says that the run shows nothing but its failure, so it adds only to the number of a finding's runs.
 	IsVague bool
 	// Without returns the schedule of another run with this cause, without the faults that the cause needs. It removes
-	// those that have fired, and maybe also the later ones. It returns nil if there are none, and it may be nil.
-	Without func(s *fault.Schedule, alsoLater bool) *fault.Schedule
+	// those that have fired, and maybe also the later ones, but none with a scripted ID. It returns nil if there are
+	// none, and it may be nil.
+	Without func(s *fault.Schedule, scripted []string, alsoLater bool) *fault.Schedule
+	// HasNeededFaults reports whether another run has the faults that the cause needs. If a run with the same failure
+	// lacks them, it may have another cause. It is nil until a report has shown those faults.
+	HasNeededFaults func(*run.Result) bool
 	// Describe returns the words for a failure that has this cause.
 	Describe func(*kernel.Failure) Heading
 }

@@ -29,7 +29,7 @@ type Summary struct {
 	Pins         int
 	NearPins     int           // the runs that pins have made beside their own schedules; Runs lacks them
 	SharedRuns   int           // those of NearPins that the search counts too, without making them again
-	Behind       int           // the runs that have looked behind findings; Runs lacks them
+	Retries      int           // the runs that have repeated a seed without the faults of a finding; Runs lacks them
 	Recheck      string        // the command that tries the findings again after a fix; may be empty
 	Longest      time.Duration // real time of a seed
 	Accepted     int           // runs that have had only accepted failures

@@ -38,7 +38,7 @@ func (s *Summary) verdict() string {
 }
 
 func (s *Summary) allRuns() int {
-	return s.Runs + s.NearPins - s.SharedRuns + s.Behind + s.Sites.Runs() + s.Trials.Runs
+	return s.Runs + s.NearPins - s.SharedRuns + s.Retries + s.Sites.Runs() + s.Trials.Runs
 }
 
 // runsLeft returns how many more runs the search is known to need.
@@ -69,7 +69,7 @@ func (s *Summary) tried() (list []artifact.Tried) {
 	add(nounFor(len(sites), "call site"), len(sites), struck)
 	seeds := s.Runs - s.Pins
 	add(nounFor(seeds, "random seed"), seeds, seeds)
-	add(nounFor(s.Behind, "repeat")+" with fewer faults", s.Behind, s.Behind)
+	add(nounFor(s.Retries, "repeat")+" with fewer faults", s.Retries, s.Retries)
 	add(s.pinsNoun(), s.Pins, s.Pins)
 	return list
 }

@@ -26,6 +26,7 @@ type Config struct {
 	Contents   bool            // keep the contents of messages, for reports
 	Origins    *origin.Log     // records which code did what; may be nil
 	FaultsOnly bool            // replay only the faults; the seed decides the rest
+	Scripted   []string        // IDs of faults in Replay that the test's script replaces, see [System.Scripted]
 	Goroutines bool            // fail if a callback or proc starts a goroutine
 	IdleHooks  bool            // call empty hooks in place of those of Origins
 	Silent     bool            // drop the output of programs, because the run repeats another run

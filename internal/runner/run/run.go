@@ -106,6 +106,7 @@ type System struct {
 	History    *history.History       // what the clients did
 	Injector   *fault.Injector        // faults and what became of them
 	Schedule   func() *fault.Schedule // returns everything random that happened
+	Scripted   []string               // IDs of the faults that the run has taken from the test's script, and not from a schedule
 	Rules      fault.Rules            // rules from which faults are drawn
 	Reliable   []string               // services whose calls must succeed, unless a script says otherwise
 

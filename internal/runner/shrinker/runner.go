@@ -32,6 +32,7 @@ func Shrinkable(x *run.Result, f *kernel.Failure) bool {
 // seed before each run.
 func NewRunner(execute run.Executor, base run.Config, prepare func(seed uint64), deadline time.Time) Runner {
 	base.Measure, base.Goroutines, base.Limit, base.Silent = false, false, 0, true
+	base.Scripted = nil // a candidate has only the faults of its schedule
 	return func(s *fault.Schedule, o RunOptions) *run.Result {
 		c := base
 		c.Replay, c.Seed, c.Level = s, s.Seed, kernel.LevelHash

@@ -19,8 +19,8 @@ import (
 )
 
 // A written check fails in the same words for many bugs, and for many faults that reach one bug. So a finding stands for
-// one failure of one check. A run gets a report of its own only if it has that failure with milder faults than the runs
-// before it. The finding lists its other reports, and each fault at a call site that leads to it.
+// one failure of one check. A run gets a report of its own only if it has that failure without the faults that earlier
+// reports need. The finding lists its other reports, and each fault at a call site that leads to it.
 
 // Glance implements [driver.Kind].
 func (k *Kind) Glance(x *run.Result) *report.Diagnosis {
@@ -61,11 +61,12 @@ func diagnosisOf(e postmortem.Examined, full *run.Result, f *kernel.Failure) *re
 	d := needs.diagnosis(f)
 	d.Schedule, d.Shrunk, d.Location = schedule, shrunk, locate(x, f, needs)
 	d.Without = needs.removeFrom
+	d.HasNeededFaults = func(other *run.Result) bool { return needs.areAmong(needsOf(other, nil).faults) }
 	return d
 }
 
 func (n needs) diagnosis(f *kernel.Failure) *report.Diagnosis {
-	cause := finding.Cause{Promise: failure.Signature(f), Damage: DamageOf(f)}
+	cause := finding.Cause{Promise: failure.KeyOf(f).Identity(), Damage: DamageOf(f)}
 	for _, needed := range n.faults {
 		cause.Trigger = max(cause.Trigger, TriggerOf(needed.Kind))
 	}

@@ -56,20 +56,44 @@ func TestLineNeedsEvidence(t *testing.T) {
 	}
 }
 
-func TestWhatARunBehindAFindingKeeps(t *testing.T) {
+func TestWhatARetryKeeps(t *testing.T) {
 	scripted, later := kill, fault.Fault{ID: "power#1", Kind: fault.PowerLoss}
-	scripted.ID = "script/kill#1"
+	scripted.ID = "restart"
 	s, n := &fault.Schedule{Faults: []fault.Fault{kill, scripted, partition, later}}, needs{faults: []fault.Fault{kill}}
-	for alsoLater, want := range map[bool]string{false: "script/kill#1 cut#1 power#1", true: "script/kill#1 cut#1"} {
+	for alsoLater, want := range map[bool]string{false: "restart cut#1 power#1", true: "restart cut#1"} {
 		var kept []string
-		for _, f := range n.removeFrom(s, alsoLater).Faults {
+		for _, f := range n.removeFrom(s, []string{scripted.ID}, alsoLater).Faults {
 			kept = append(kept, f.ID)
 		}
 		if got := strings.Join(kept, " "); got != want {
 			t.Errorf("kept %q, want %q", got, want)
 		}
 	}
-	if rest := (needs{}).removeFrom(s, true); rest != nil {
+	if rest := (needs{}).removeFrom(s, nil, true); rest != nil {
 		t.Errorf("a failure that needs no fault leaves %v", rest)
+	}
+}
+
+func TestRunHasTheNeededFaults(t *testing.T) {
+	duplicate, powerLoss := fault.Fault{Kind: fault.Duplicate}, fault.Fault{Kind: fault.PowerLoss}
+	faults := func(list ...fault.Fault) []fault.Fault { return list }
+	for name, c := range map[string]struct {
+		needs needs
+		fired []fault.Fault
+		want  bool
+	}{
+		"no need":               {needs{isShrunk: true}, faults(kill), true},
+		"a hit with its fault":  {needs{isShrunk: true, hits: []fault.Kind{"message-dup"}}, faults(kill, duplicate), true},
+		"a hit without":         {needs{isShrunk: true, hits: []fault.Kind{"message-dup"}}, faults(partition), false},
+		"a hit of no fault":     {needs{isShrunk: true, hits: []fault.Kind{"buggify slow"}}, nil, true},
+		"one of two":            {needs{isShrunk: true, faults: faults(kill, duplicate)}, faults(kill), false},
+		"one of two, unshrunk":  {needs{faults: faults(kill, duplicate)}, faults(kill), true},
+		"none of two, unshrunk": {needs{faults: faults(kill, duplicate)}, nil, false},
+		"a harsher crash":       {needs{isShrunk: true, faults: faults(kill)}, faults(powerLoss), true},
+		"a milder crash":        {needs{isShrunk: true, faults: faults(powerLoss)}, faults(kill), false},
+	} {
+		if got := c.needs.areAmong(c.fired); got != c.want {
+			t.Errorf("%s: got %t, want %t", name, got, c.want)
+		}
 	}
 }

@@ -94,10 +94,10 @@ func (n needs) String() string {
 }
 
 // removeFrom is [report.Diagnosis.Without]. It keeps the scripted faults, because the test's checks may rely on them.
-func (n needs) removeFrom(s *fault.Schedule, alsoLater bool) *fault.Schedule {
+func (n needs) removeFrom(s *fault.Schedule, scripted []string, alsoLater bool) *fault.Schedule {
 	fewer := *s
 	fewer.Faults = slices.DeleteFunc(slices.Clone(s.Faults), func(f fault.Fault) bool {
-		return n.has(f.Kind) && (f.Outcome == fault.Fired || alsoLater) && !strings.HasPrefix(f.ID, "script/")
+		return n.has(f.Kind) && (f.Outcome == fault.Fired || alsoLater) && !slices.Contains(scripted, f.ID)
 	})
 	if len(fewer.Faults) == len(s.Faults) {
 		return nil
@@ -107,12 +107,40 @@ func (n needs) removeFrom(s *fault.Schedule, alsoLater bool) *fault.Schedule {
 
 // has reports whether a kind of fault does what some needed fault has done.
 func (n needs) has(kind fault.Kind) bool {
-	info, _ := kind.Info()
-	isAlike := func(f fault.Fault) bool {
-		needed, _ := f.Kind.Info()
-		areCrashes := TriggerOf(kind) >= finding.Kill && TriggerOf(f.Kind) >= finding.Kill
-		return f.Kind == kind || info.Effects&needed.Effects != 0 || areCrashes
+	return slices.ContainsFunc(n.faults, func(f fault.Fault) bool { return areAlike(kind, f.Kind) }) ||
+		slices.ContainsFunc(n.hits, func(hit fault.Kind) bool { return causesHit(kind, hit) })
+}
+
+// areAmong reports whether the faults of another run can do all that the failure needs. Without shrinking it is not
+// known which faults the failure needs, so one of them is enough.
+func (n needs) areAmong(fired []fault.Fault) bool {
+	isMissing := func(needed fault.Fault) bool {
+		return !slices.ContainsFunc(fired, func(f fault.Fault) bool {
+			return areAlike(f.Kind, needed.Kind) && TriggerOf(f.Kind) >= TriggerOf(needed.Kind)
+		})
 	}
-	causesHit := func(hit fault.Kind) bool { return hit == kind || info.Effects&messageHits[hit].effects != 0 }
-	return slices.ContainsFunc(n.faults, isAlike) || slices.ContainsFunc(n.hits, causesHit)
+	if !n.isShrunk {
+		return len(n.faults) == 0 || slices.ContainsFunc(n.faults, func(f fault.Fault) bool { return !isMissing(f) })
+	}
+	// Only a full trace has the hits of a run. A hit that no kind of fault causes may be in any run.
+	lacksCause := func(hit fault.Kind) bool {
+		_, isFault := hit.Info()
+		isOfFault := isFault || messageHits[hit].effects != 0
+		return isOfFault && !slices.ContainsFunc(fired, func(f fault.Fault) bool { return causesHit(f.Kind, hit) })
+	}
+	return !slices.ContainsFunc(n.faults, isMissing) && !slices.ContainsFunc(n.hits, lacksCause)
+}
+
+// areAlike reports whether two kinds of fault have an effect in common.
+func areAlike(a, b fault.Kind) bool {
+	infoA, _ := a.Info()
+	infoB, _ := b.Info()
+	areCrashes := TriggerOf(a) >= finding.Kill && TriggerOf(b) >= finding.Kill
+	return a == b || infoA.Effects&infoB.Effects != 0 || areCrashes
+}
+
+// causesHit reports whether a kind of fault causes such hits on messages or disk operations.
+func causesHit(kind, hit fault.Kind) bool {
+	info, _ := kind.Info()
+	return hit == kind || info.Effects&messageHits[hit].effects != 0
 }

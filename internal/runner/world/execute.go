@@ -150,6 +150,7 @@ func (e *execution) result() *Result {
 		Sim:           e.Sim,
 		Injector:      e.Machines.Injector,
 		Schedule:      func() *fault.Schedule { return e.Plan.Schedule(e.Clients.Choices()) },
+		Scripted:      e.Plan.ScriptIDs(),
 		HasColdStarts: e.Startup.Exists() && e.recipe.Options.ColdStarts > 0,
 		Evidence:      run.Evidence{Descriptions: e.Descriptions, Groups: e.Machines.Groups(), Disks: e.Machines.Disks},
 	}

@@ -178,6 +178,7 @@ func (e *execution) assemble(rt *simgo.Runtime, branches []kernel.Branch) {
 	source := plan.Source{
 		Replay:       r.Replay,
 		FaultsOnly:   r.FaultsOnly,
+		Scripted:     r.Scripted,
 		Sites:        r.Sites,
 		Reseed:       r.Reseed,
 		Branches:     branches,

@@ -41,6 +41,7 @@ func (p *Phases) ExtendQuiet(length time.Duration) {
 type Source struct {
 	Replay       *fault.Schedule
 	FaultsOnly   bool
+	Scripted     []string
 	Sites        *run.AtSites // nil in a replay
 	Reseed       kernel.Redraw
 	Branches     []kernel.Branch
@@ -64,6 +65,7 @@ type Plan struct {
 	rules       fault.Rules
 	hasRules    bool
 	script      []fault.Fault
+	scriptIDs   []string // see ScriptIDs
 	intensities []fault.Intensity
 	survey      *fault.Survey // nil outside the search of call sites
 	shift       time.Duration // how much later start-up has ended than the options or the schedule assume
@@ -122,6 +124,8 @@ func (p *Plan) Arm() error {
 		}
 	case p.Reseed.Salt != 0:
 		faults, script, err = p.drawAnew()
+	case len(p.Scripted) > 0:
+		faults = p.unscripted()
 	default:
 		faults, script = p.Replay.Faults, nil
 	}
@@ -129,7 +133,7 @@ func (p *Plan) Arm() error {
 		return err
 	}
 	budget := (p.Replay == nil || p.Reseed.Salt != 0 || p.FaultsOnly) && !p.Unrestricted
-	return p.injector.Arm(faults, fault.Options{Quiet: p.Quiet, End: p.End, Script: script, Budget: budget})
+	return p.arm(faults, fault.Options{Quiet: p.Quiet, End: p.End, Script: script, Budget: budget})
 }
 
 // draw draws random faults from the world's rules.
