@@ -20,7 +20,8 @@ type Run struct {
 	Seed     uint64
 	Branches []kernel.Branch // in the order of time
 	// Sites is the rest of the name of a run with faults at call sites, such as "calls:kill.3fa2c1.7". It has the
-	// phase of the run and the IDs of its faults, see [fault.Trial].
+	// phase of the run and the IDs of its faults, see [fault.Trial]. A run of the search of failovers has all of its
+	// faults here, such as "failover.7200.14_cut.0.3100000.2200".
 	Sites string
 }
 
@@ -67,7 +68,8 @@ func (r Run) Last() uint64 {
 }
 
 var sitesName = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`^((calls|start-up)(:[a-z-]+\.[0-9a-f]{6}\.[0-9]+)*|race\.[0-9a-f]{8}\.[0-9]{1,9})$`)
+	return regexp.MustCompile(`^((calls|start-up)(:[a-z-]+\.[0-9a-f]{6}\.[0-9]+)*|race\.[0-9a-f]{8}\.[0-9]{1,9}|` +
+		`failover\.[0-9]{1,12}\.[0-9]{1,12}(_[a-z-]+\.[0-9]{1,4}\.[0-9]{1,15}\.[0-9]{1,12}(\.send|\.sync)?)*)$`)
 })
 
 // ParseRun reads what [Run.String] has written. Seeds can be in decimal, too.

@@ -67,6 +67,7 @@ type Rule struct {
 	preset     bool   // of Default, and not Brief for ordinary Go programs
 	thinned    bool   // a seed may leave out its faults, see Thin
 	searched   bool   // only the search of call sites uses it
+	long       bool   // of LongOutages; only AddLongOutage draws it
 	onlyHTTP   bool   // it strikes only outgoing HTTP calls
 	builtInFor Span   // For as this package has set it; while it is unchanged, the search may exceed it
 	refines    []Kind // it is off unless another rule has one of these kinds; nil if it stands alone
@@ -223,7 +224,7 @@ func Plan(from kernel.Stream, rules Rules, phase time.Duration, known Known) ([]
 
 // isForSearch reports whether a rule draws no faults, see [Rule.Every].
 func (r *Rule) isForSearch() bool {
-	return r.searched || len(r.Whens) == 0 && (r.Kind.actsOnCall() || r.Kind == HangUp)
+	return r.searched || r.long || len(r.Whens) == 0 && (r.Kind.actsOnCall() || r.Kind == HangUp)
 }
 
 func (r *Rule) validate() error {

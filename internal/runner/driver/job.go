@@ -38,7 +38,7 @@ type job struct {
 	leadSeed bool                // the first of the seeds that the test's name decides
 
 	search  bool // it is an enumerated schedule
-	ofSites bool // the search of call sites has made it, and counts it
+	ofSites bool // a search of call sites or of failovers has made it, and counts it
 	isRetry bool // it repeats a seed without the faults of a finding
 }
 

@@ -152,6 +152,10 @@ func (l *loop) runHere(t *testing.T, r *search.Run, a *attempt) {
 	config.Silent = a.job.nearPin
 	a.run = l.runner.try(t, config, l.runsTwice(r, a.job))
 	a.outcome = search.OutcomeOf(r, a.run)
+	if made := a.run.Replaced; made != nil { // reports and replays are about that run
+		a.job.run.Sites, a.job.sites, a.recipe.Sites = made.Name(), made, made
+		a.job.name = seedJob(a.job.run).name
+	}
 }
 
 // diagnose finds the cause of a failure that is to be told after the search. If that is accepted, the plan learns of the run behind it.

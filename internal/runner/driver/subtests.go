@@ -20,8 +20,9 @@ const (
 // countedSubtests has the subtest for each kind of run that its strategy counts itself. The first failure of a sort gets a
 // subtest below it. A new strategy whose runs have [search.Run.Sites] needs only a line here.
 var countedSubtests = map[search.Kind]string{
-	search.AtSites: "call sites",
-	search.Trial:   "pairs of steps",
+	search.AtSites:  "call sites",
+	search.Trial:    "pairs of steps",
+	search.Failover: "failovers",
 }
 
 // runAll makes and reports the runs of the plan, by default up to the first that fails.

@@ -145,7 +145,7 @@ func (s *Sweep) Run() (unavailable *run.SkipError) {
 		IsWhole:    s.jobs.whole,
 		Enumerates: s.jobs.enumerates,
 	}
-	s.Summary.Sites = end.Claim.Sites
+	s.Summary.Sites, s.Summary.Failovers = end.Claim.Sites, end.Claim.Failovers
 	s.reportStalePins()
 	s.kind.Summarize(end)
 	s.saveCoverage(s.T)

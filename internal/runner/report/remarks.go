@@ -21,12 +21,12 @@ func (s *Summary) warnings() []artifact.Remark {
 func (s *Summary) Alarms() []string { return briefly(s.alarms()) }
 
 func (s *Summary) alarms() []artifact.Remark {
-	return slices.Concat(asRemarks(s.warned), asRemarks(s.idleParts()), s.remarksByCause(false), asRemarks(s.Trials.Warnings))
+	return slices.Concat(asRemarks(s.warned), asRemarks(s.idleParts()), s.remarksByCause(false), asRemarks(s.Trials.Warnings), s.Failovers.remarks(false))
 }
 
 // notes returns what is worth knowing, and asks for no action.
 func (s *Summary) notes() []artifact.Remark {
-	return append(asRemarks(s.Trials.Notes), s.remarksByCause(true)...)
+	return slices.Concat(asRemarks(s.Trials.Notes), s.remarksByCause(true), s.Failovers.remarks(true))
 }
 
 // remarksByCause returns either the notes or the warnings of the runs, with one entry for each cause.

@@ -40,6 +40,7 @@ type Summary struct {
 	Unused       []string            // warnings of what the setup has and no fault uses
 	Schedules    *protocol.Schedules // what an ordinary test has covered; nil for other tests and after a failure
 	Sites        *SiteCoverage       // nil before the search of call sites
+	Failovers    *FailoverCoverage   // nil before the search of failovers
 	Trials       Trials
 	Lines        []string // take the place of the line that counts the runs; may be empty
 	Finish       string   // how to make the runs that the enumerations have left; may be empty
@@ -143,7 +144,7 @@ func (s *Summary) Log(t *testing.T, requireSometimes bool, set *env.Settings) {
 
 // hasRun reports whether any run has had a valid setup.
 func (s *Summary) hasRun() bool {
-	return s.Runs > s.wrongSetups || s.Schedules != nil || s.Sites.Runs() > 0 || len(s.Lines) > 0
+	return s.Runs > s.wrongSetups || s.Schedules != nil || s.Sites.Runs()+s.Failovers.Runs() > 0 || len(s.Lines) > 0
 }
 
 func (s *Summary) hasFailed() bool { return s.Failed > 0 || len(s.Failures)+len(s.Findings) > 0 }
@@ -162,6 +163,9 @@ func (s *Summary) line() string {
 		return strings.Join(s.Lines, "\n\t")
 	}
 	text := s.lineOfRuns()
+	if s.Failovers.Runs() > 0 {
+		text += "; " + s.Failovers.String()
+	}
 	if s.Accepted > 0 {
 		text += "; " + human.Plural(s.Accepted, "run") + " had accepted failures"
 	}
@@ -262,6 +266,7 @@ func (s *Summary) writeDetails(b *strings.Builder) {
 	if s.Sites.Runs() > 0 {
 		writeSites(b, s.Sites.Result().Sites)
 	}
+	s.Failovers.writeDetails(b)
 }
 
 // writeOperations writes a line about how operations have ended, unless there are none.

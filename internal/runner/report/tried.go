@@ -38,7 +38,7 @@ func (s *Summary) verdict() string {
 }
 
 func (s *Summary) allRuns() int {
-	return s.Runs + s.NearPins - s.SharedRuns + s.Retries + s.Sites.Runs() + s.Trials.Runs
+	return s.Runs + s.NearPins - s.SharedRuns + s.Retries + s.Sites.Runs() + s.Failovers.Runs() + s.Trials.Runs
 }
 
 // runsLeft returns how many more runs the search is known to need.
@@ -67,6 +67,8 @@ func (s *Summary) tried() (list []artifact.Tried) {
 		}
 	}
 	add(nounFor(len(sites), "call site"), len(sites), struck)
+	tried, failovers := s.Failovers.counts(anySituation)
+	add(nounFor(failovers, "failover"), failovers, tried)
 	seeds := s.Runs - s.Pins
 	add(nounFor(seeds, "random seed"), seeds, seeds)
 	add(nounFor(s.Retries, "repeat")+" with fewer faults", s.Retries, s.Retries)

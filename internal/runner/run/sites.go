@@ -17,6 +17,7 @@ const (
 )
 
 // AtSites makes a run a part of the search of call sites. Such a run draws no faults, and surveys its calls.
+// Other searches put the whole name of their run into Phase.
 type AtSites struct {
 	Phase  Phase
 	Faults []fault.Fault // each comes from the survey of the run with the faults before it

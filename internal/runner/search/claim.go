@@ -9,8 +9,9 @@ import (
 
 // Claim is what a search has covered.
 type Claim struct {
-	Schedules protocol.Schedules   // of an ordinary test
-	Sites     *report.SiteCoverage // nil if call sites were not searched
+	Schedules protocol.Schedules       // of an ordinary test
+	Sites     *report.SiteCoverage     // nil if call sites were not searched
+	Failovers *report.FailoverCoverage // nil if failovers were not searched
 	Trials    report.Trials
 	Unmet     string // why a bound that the user has asked for is not complete; may be empty
 

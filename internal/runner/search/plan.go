@@ -20,6 +20,8 @@ type row struct {
 	lastRound Round
 	// least is how many runs the row's strategy makes even if the budget is spent.
 	least int
+	// most, if it is not 0, ends the row when its strategy has made that many runs in all.
+	most int
 	// asked, if it is not 0, is the row's limit in place of its share. The user has asked for these runs, so the
 	// rows below do not pay for them.
 	asked time.Duration
@@ -33,8 +35,9 @@ func (r *row) includes(next *Run) bool { return r.lastRound == 0 || next.Round <
 type Plan struct {
 	budget     time.Duration
 	rows       []row
-	baseSeed   uint64 // see [Plan.BaseSeed]
-	enumerated int    // the percentage of the budget that the call sites and the trials get
+	moreRows   func() []row // returns the rows that follow, when the others have ended; may be nil
+	baseSeed   uint64       // see [Plan.BaseSeed]
+	enumerated int          // the percentage of the budget that the call sites and the trials get
 
 	current        int             // row
 	granted        time.Duration   // the shares of the rows up to the current row
@@ -58,6 +61,9 @@ func newPlan(budget time.Duration, rows []row) *Plan {
 
 func (p *Plan) enter(i int) {
 	p.current, p.rowWork, p.reserved, p.isCut, p.proposed = i, 0, 0, false, nil
+	if i == len(p.rows) && p.moreRows != nil {
+		p.rows, p.moreRows = append(p.rows, p.moreRows()...), nil
+	}
 	if i < len(p.rows) {
 		p.granted += p.budget / 100 * time.Duration(p.rows[i].percent)
 		p.reserved = max(p.granted-p.spent, 0) / 100 * time.Duration(p.rows[i].leaves)
@@ -77,6 +83,14 @@ func (p *Plan) left() time.Duration {
 	return p.granted - p.reserved - p.spent
 }
 
+// runsLeft returns how many runs the current row may still make, whatever their work is.
+func (p *Plan) runsLeft() int {
+	if r := p.row(); r.most > 0 {
+		return r.most - p.runs[r.strategy]
+	}
+	return math.MaxInt
+}
+
 // isRequired reports whether a run of the current row is made even if the row has no work left.
 func (p *Plan) isRequired(r *Run) bool { return r.required || p.runs[p.row().strategy] < p.row().least }
 
@@ -84,7 +98,7 @@ func (p *Plan) isRequired(r *Run) bool { return r.required || p.runs[p.row().str
 func (p *Plan) Next() *Run {
 	for p.proposed == nil && p.current < len(p.rows) {
 		r := p.row().strategy.Next(p.left())
-		isInRow := r != nil && !slices.Contains(p.dropped, r.Kind) && p.row().includes(r)
+		isInRow := r != nil && !slices.Contains(p.dropped, r.Kind) && p.row().includes(r) && p.runsLeft() > 0
 		if isInRow && (p.left() > 0 || p.isRequired(r)) {
 			p.proposed = r
 		} else {
@@ -154,7 +168,7 @@ func (p *Plan) Affordable() int {
 	}
 	perRun := max(p.work[r.strategy]/time.Duration(made), 1)
 	paid := int(min(max(p.left(), 0)/perRun+1, math.MaxInt32))
-	return min(p.Waiting(), max(paid, r.least-made))
+	return min(p.Waiting(), p.runsLeft(), max(paid, r.least-made))
 }
 
 // Ahead returns the nth of the runs that are waiting, from 0.

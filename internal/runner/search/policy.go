@@ -2,6 +2,7 @@ package search
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"time"
 
@@ -50,6 +51,9 @@ type Settings struct {
 	hasRounds  bool   // see [InRounds]
 }
 
+// onlySites reports whether the user has asked for all call sites.
+func (s *Settings) onlySites() bool { return s.Sites == env.SitesAll || s.Sites == env.SitesEveryCall }
+
 func (s *Settings) givenRow() row { return row{strategy: &list{length: s.Given}, asked: unlimited} }
 
 // editSeeds applies the settings that replace the budget of the seeds.
@@ -75,7 +79,51 @@ func ForSystem(s Settings) *Plan {
 		t.seeds.percent = 0
 		return t.plan(t.seeds, t.sites, t.lateSites)
 	}
-	return t.plan(t.sites, t.seeds, t.lateSites)
+	p := t.plan()
+	p.moreRows = func() []row { // the first seed shows what the system is
+		if t.failovers.applies() && !t.failovers.cluster().isLeftOut {
+			p.enumerated, t.lateSites.percent = strategyPercent, 0
+			return append(t.inLaps(&s), t.lateSites)
+		}
+		// A later seed may have a cluster. And if go test selects one search, that search must run in one piece.
+		lateFailovers := row{strategy: t.failovers, percent: strategyPercent, most: s.Seeds, least: t.sites.least, until: s.For}
+		return []row{t.sites, t.seeds, t.lateSites, lateFailovers}
+	}
+	return p
+}
+
+// lapPercents are the shares of the budget that each strategy of a cluster gets, lap by lap. The first laps are short,
+// so that each strategy finds its shallow bugs early.
+var lapPercents = [...]int{4, 4, 8, 17}
+
+// strategyPercent is their sum.
+const strategyPercent = 33
+
+// inLaps returns the rows in which the seeds, the failovers and the call sites of a cluster take turns. The failovers
+// get no more runs than the list has seeds, so a cheap test stays cheap. With a fixed number of seeds they get that many.
+func (t *systemTable) inLaps(s *Settings) (rows []row) {
+	sum := 0
+	for _, percent := range lapPercents {
+		sum += percent
+		seeds, failovers, sites := t.seeds, row{strategy: t.failovers}, t.sites
+		failovers.most = int(max(min(int64(s.Seeds), math.MaxInt32)*int64(sum)/strategyPercent, 1))
+		if s.FixedSeeds && s.For == 0 {
+			failovers.least = failovers.most
+		}
+		if sum < strategyPercent {
+			seeds.most, seeds.least, sites.least = failovers.most, 0, 0
+		}
+		for i, r := range []row{seeds, failovers, sites} {
+			r.percent = percent
+			if s.For > 0 {
+				r.asked, r.until = unlimited, max(s.For/100*time.Duration(3*(sum-percent)+(i+1)*percent), 1)
+			}
+			rows = append(rows, r)
+		}
+	}
+	lastSeeds, lastFailovers := t.seeds, rows[len(rows)-2] // they get what the others have left
+	lastSeeds.percent, lastFailovers.percent, lastFailovers.until = 1, 0, s.For
+	return append(rows, lastSeeds, lastFailovers)
 }
 
 // InRounds returns the plan of a system whose call sites take turns with some trials. usual is the default budget.
@@ -93,6 +141,7 @@ type systemTable struct {
 	opening      []row // the given runs and the first seed
 	sites, seeds row
 	lateSites    row // for a setup that gives only some seeds call sites
+	failovers    *failovers
 }
 
 func newSystemTable(s *Settings, usual time.Duration, percent int) *systemTable {
@@ -101,6 +150,7 @@ func newSystemTable(s *Settings, usual time.Duration, percent int) *systemTable 
 	first, rest := s.seeds(t.budget, least).split(1)
 	sites, lateSites := newSites(s, first), newSites(s, rest)
 	lateSites.earlier = sites
+	t.failovers = &failovers{settings: s, shownBy: []*seeds{first, rest}}
 
 	// The first seed checks that the test is deterministic, and shows whether it has call sites.
 	t.opening = []row{s.givenRow(), {strategy: first, least: 1}}
@@ -109,7 +159,7 @@ func newSystemTable(s *Settings, usual time.Duration, percent int) *systemTable 
 
 	s.editSeeds(&t.seeds)
 	switch {
-	case s.Sites == env.SitesAll, s.Sites == env.SitesEveryCall:
+	case s.onlySites():
 		t.sites.asked, t.sites.until, t.seeds.least = unlimited, s.For, 0
 		rest.isNeedless = func() bool { return sites.coverage.Runs() > 0 || lateSites.applies() }
 	case s.For > 0:

@@ -27,6 +27,10 @@ type seeds struct {
 	isNeedless func() bool // may be nil
 	hasSites   bool        // some run has had call sites, or may have them
 	withSites  int         // the index of the first such run
+
+	hasFailovers  bool // some run has had a cluster, or may have one
+	withFailovers int  // the index of the first such run
+	isLeftOut     bool // go test has not selected the first seed
 }
 
 // split returns a strategy for the first n seeds, and another for the rest.
@@ -48,6 +52,10 @@ func (s *seeds) Learn(o *Outcome) {
 	mayHaveSites := o.HasSites || o.IsLeftOut && s.next == 0
 	if mayHaveSites && !s.hasSites {
 		s.hasSites, s.withSites = true, s.next
+	}
+	s.isLeftOut = s.isLeftOut || o.IsLeftOut && s.next == 0
+	if (o.HasFailovers || s.isLeftOut) && !s.hasFailovers {
+		s.hasFailovers, s.withFailovers = true, s.next
 	}
 	s.next++
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/runner/choice"
+	"github.com/hmdsefi/faultline/internal/runner/failover"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
@@ -47,6 +48,7 @@ const (
 	Enumerated             // choices that differ from the default schedule of an ordinary test
 	AtSites                // a seed whose only faults are at certain calls
 	Trial                  // a run of [Trials], such as two steps at once
+	Failover               // a seed whose only faults take servers away
 )
 
 // Round is a part of a search, see [InRounds].
@@ -109,12 +111,16 @@ type Outcome struct {
 	MayBeAccepted bool           `json:"-"` // its failure need not fail the test
 	Work          time.Duration  // a strategy may add work that only it knows of
 	HasSites      bool           // the system has ordinary programs, and rules for faults at their calls
+	HasPrograms   bool           // the system has ordinary programs
+	HasFailovers  bool           // it has two or more servers, and rules that take one away; only set for the first seeds
 	References    run.References `json:",omitzero"`
 	Scenario      run.Scenario   `json:",omitzero"`
 
 	// These fields are for a run at call sites that has passed.
 	LastFault fault.Outcome `json:",omitempty"`
 	Revealed  []fault.Trial `json:",omitempty"` // for the sites that were not known
+
+	Failover *failover.Observation `json:",omitempty"` // of a run of that search; nil if it has not ended
 
 	Result      *run.Result `json:"-"` // nil if a worker has seen the run pass
 	Allocations Allocations `json:"-"` // of a measured run
@@ -141,6 +147,9 @@ func OutcomeOf(r *Run, x *run.Result) *Outcome {
 	if r.Kind == Random && x.System != nil { // the other kinds of run share one seed
 		o.Work += x.System.KeyWork
 	}
+	if x.System != nil && x.SetupErr == nil {
+		o.observeFailovers(r, x.System)
+	}
 	if o.Failed || r.Sites == nil || len(r.Sites.Faults) == 0 {
 		return o
 	}
@@ -154,4 +163,16 @@ func OutcomeOf(r *Run, x *run.Result) *Outcome {
 		o.Revealed, _ = x.System.Survey.Trials(0, r.KnownSites)
 	}
 	return o
+}
+
+// observeFailovers adds what the search of failovers learns from a run.
+func (o *Outcome) observeFailovers(r *Run, s *run.System) {
+	o.HasPrograms = s.HasPrograms
+	switch {
+	case s.Failovers == nil:
+	case r.Kind == Random && r.Index < LeastSeeds:
+		o.HasFailovers = len(s.Failovers().Takedowns) > 0
+	case r.Kind == Failover:
+		o.Failover = failover.Observe(failover.Parse(r.Sites.Name()), s.Failovers(), s.History, s.Injector.Faults())
+	}
 }

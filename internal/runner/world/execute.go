@@ -52,6 +52,9 @@ func (r Recipe) Execute(deadline time.Time) *Result {
 	}
 	e := newExecution(r)
 	x := e.watch(deadline)
+	if x.World != nil && e.mayHaveFailedForItsLength(x) {
+		return e.repeatAtFullLength(r, x, deadline)
+	}
 	if x.World == nil || x.SetupErr != nil || x.Failure != nil || !e.needsFirstStart() {
 		return x
 	}

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"time"
 
+	"github.com/hmdsefi/faultline/internal/runner/failover"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/origin"
 	"github.com/hmdsefi/faultline/internal/runner/run"
@@ -55,7 +56,8 @@ type Recipe struct {
 	ShowPosition func(node string, event uint64)
 
 	isFirstStart   bool
-	sharesCounters bool // the run replays an old schedule, or is the first start for such a run
+	sharesCounters bool          // the run replays an old schedule, or is the first start for such a run
+	failover       *failover.Run // takes the place of Sites; nil for other runs
 	onFirstProgram func()
 }
 
@@ -84,7 +86,7 @@ type World struct {
 // newExecution returns a run with an empty world.
 func newExecution(r Recipe) *execution {
 	programs.RefuseNesting()
-	e := &execution{recipe: r}
+	e := &execution{recipe: r.withFailover()}
 	cfg := e.kernelConfig()
 	var rt *simgo.Runtime
 	var err error
@@ -180,6 +182,7 @@ func (e *execution) assemble(rt *simgo.Runtime, branches []kernel.Branch) {
 		FaultsOnly:   r.FaultsOnly,
 		Scripted:     r.Scripted,
 		Sites:        r.Sites,
+		Failover:     r.failover,
 		Reseed:       r.Reseed,
 		Branches:     branches,
 		Unrestricted: opt.Unrestricted,

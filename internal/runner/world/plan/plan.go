@@ -1,8 +1,9 @@
 // Package plan decides which faults a run has, and when its phases begin. The faults come from the seed, from a
-// replayed schedule, or from the search of call sites.
+// replayed schedule, or from a search of call sites or of failovers.
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/runner/env"
+	"github.com/hmdsefi/faultline/internal/runner/failover"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/world/machines"
 	"github.com/hmdsefi/faultline/internal/runner/world/programs"
@@ -42,7 +44,8 @@ type Source struct {
 	Replay       *fault.Schedule
 	FaultsOnly   bool
 	Scripted     []string
-	Sites        *run.AtSites // nil in a replay
+	Sites        *run.AtSites  // nil in a replay
+	Failover     *failover.Run // likewise
 	Reseed       kernel.Redraw
 	Branches     []kernel.Branch
 	Unrestricted bool // random faults have no budget
@@ -74,12 +77,14 @@ type Plan struct {
 // New returns a plan without rules and without a script. A replayed schedule overrides the phases.
 func New(phases Phases, source Source, m *machines.Set, p *programs.Set, s *services.Set) *Plan {
 	if replay := source.Replay; replay != nil {
-		phases.Quiet, source.Sites = replay.Quiet, nil
+		phases.Quiet, source.Sites, source.Failover = replay.Quiet, nil, nil
 		if replay.Duration > 0 {
 			phases.End = replay.Duration
 		}
 	}
-	return &Plan{Phases: phases, Source: source, sim: m.Sim, injector: m.Injector, machines: m, programs: p, services: s}
+	plan := &Plan{Phases: phases, Source: source, sim: m.Sim, injector: m.Injector, machines: m, programs: p, services: s}
+	plan.resizeForFailover()
+	return plan
 }
 
 // AddRules adds rules for random faults.
@@ -117,9 +122,13 @@ func (p *Plan) Arm() error {
 	case p.Sites != nil:
 		faults = p.enterPhase(run.WorkPhase)
 		p.rules = p.rules.ForPrograms()
+	case p.Failover != nil:
+		p.adaptRules()
+		faults, err = p.Failover.Faults(p.takedowns())
 	case p.Replay == nil:
 		faults, p.intensities, err = p.draw(p.sim.Stream("plan"))
 		if err == nil {
+			faults = p.addLongOutage(faults)
 			faults, err = p.drawBranches(faults)
 		}
 	case p.Reseed.Salt != 0:
@@ -142,14 +151,29 @@ func (p *Plan) draw(from kernel.Stream) ([]fault.Fault, []fault.Intensity, error
 	if p.Quiet > 0 {
 		phase = p.Quiet
 	}
-	if p.programs.Any() {
-		p.rules = p.rules.ForPrograms()
-	}
+	p.adaptRules()
 	faults, intensities, err := fault.Plan(from, p.rules, phase-p.Ready, p.injector.Known())
 	if p.programs.Any() && len(p.machines.All()) > 1 { // a single node has no requests to aim at
 		faults = fault.Thin(from, p.rules, faults)
 	}
 	return p.later(faults, p.Ready), intensities, err
+}
+
+// adaptRules turns on the rules for ordinary Go programs, if the run has any.
+func (p *Plan) adaptRules() {
+	if p.programs.Any() {
+		p.rules = p.rules.ForPrograms()
+	}
+}
+
+// addLongOutage may add an outage of minutes to the faults of a seed. The run then grows to fit it.
+func (p *Plan) addLongOutage(faults []fault.Fault) []fault.Fault {
+	phase := fault.Span{Min: p.Ready, Max: cmp.Or(p.Quiet, p.End)}
+	faults, growth := fault.AddLongOutage(p.sim.Stream("plan"), p.rules, faults, phase, p.injector.Known())
+	if p.End += growth; p.Quiet > 0 {
+		p.Quiet += growth
+	}
+	return faults
 }
 
 // drawAnew returns the given faults up to the moment from which on the run is

@@ -147,6 +147,7 @@ func (s *Phase) chooseCold() bool {
 	if s.Plan.Sites != nil {
 		wanted = s.Plan.Sites.Phase == run.StartUpPhase
 	}
+	wanted = wanted && s.Plan.Failover == nil
 	var drawn int64
 	if wanted && s.First.failure == nil {
 		drawn = 1

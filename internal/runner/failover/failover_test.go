@@ -1,0 +1,153 @@
+package failover
+
+import (
+	"reflect"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/history"
+)
+
+const ms = time.Millisecond
+
+// cluster returns three servers that may be cut off or paused, with a limit on the length of a pause.
+func cluster(longestPause time.Duration) System {
+	s := System{Ready: time.Second, Quiet: 21 * time.Second, CanResize: true}
+	for _, name := range []string{"n1", "n2", "n3"} {
+		s.Takedowns = append(s.Takedowns,
+			fault.Takedown{Name: "cut", Victim: name, Fault: fault.Fault{Kind: fault.Isolate}},
+			fault.Takedown{Name: "pause", Victim: name, Fault: fault.Fault{Kind: fault.Pause}, For: fault.Span{Max: longestPause}},
+		)
+	}
+	return s
+}
+
+// probedTable returns a table whose probes have shown these takeovers.
+func probedTable(system System, takeovers ...time.Duration) *Table {
+	t := NewTable(&Observation{System: &system, Moments: []OperationTime{{2990 * ms, 3000 * ms, 3010 * ms}}})
+	for i, probe := range t.Probes() {
+		t.LearnProbe(probe, &Observation{Fired: true, Takeover: takeovers[i]})
+	}
+	return t
+}
+
+func TestLengthsFollowTheTakeover(t *testing.T) {
+	for _, takeover := range []time.Duration{40 * ms, 4 * time.Second} {
+		cases := probedTable(cluster(0), 20*ms, takeover, 20*ms).Cases()
+		if first := cases[0].Victim; first != "n2" {
+			t.Errorf("the first victim is %s, want n2, which clients miss for longest", first)
+		}
+		for _, c := range cases {
+			lasts := c.Run.Outages[0].For
+			isRight := c.Situation.Length == UntilTakeover && lasts >= takeover && lasts < 2*takeover || c.Situation.Length != UntilTakeover && lasts >= 2*takeover
+			if c.Victim == "n2" && !isRight {
+				t.Errorf("%+v lasts %v after a takeover of %v", c.Situation, lasts, takeover)
+			}
+		}
+	}
+}
+
+func TestLengthsDoubleWithoutATakeover(t *testing.T) {
+	var lengths []time.Duration
+	for _, c := range probedTable(cluster(0), 0, 0, 0).Cases() {
+		if c.Situation.Length != UntilQuiet {
+			lengths = append(lengths, c.Run.Outages[0].For)
+		}
+	}
+	slices.Sort(lengths)
+	if want := []time.Duration{562 * ms, 1124 * ms, 2248 * ms, 4497 * ms, 8995 * ms}; !slices.Equal(slices.Compact(lengths), want) {
+		t.Errorf("the lengths are %v, want %v", lengths, want)
+	}
+}
+
+func TestCasesKeepTheLimits(t *testing.T) {
+	const longestPause = 700 * ms
+	system := cluster(longestPause)
+	table := probedTable(system, 3*time.Second, 20*ms, 20*ms)
+	followUps := map[FollowUp]bool{}
+	for _, c := range slices.Concat(table.Probes(), table.Cases(), table.Reorderings()) {
+		followUps[c.Situation.FollowUp] = true
+		quiet, free := system.Quiet, time.Duration(0)
+		if c.Run.Phase > 0 {
+			quiet = system.Ready + c.Run.Phase
+		}
+		for _, s := range c.Run.Outages {
+			switch {
+			case s.Takedown == "pause" && s.For > longestPause:
+				t.Errorf("%s: a pause outlasts the written limit", c.Run.Name())
+			case s.At < free:
+				t.Errorf("%s: two of three servers are away at once", c.Run.Name())
+			case s.At < system.Ready || s.At+s.For > quiet || quiet > system.Quiet:
+				t.Errorf("%s: a fault is outside of the fault phase", c.Run.Name())
+			}
+			free = s.At + s.For
+		}
+	}
+	if len(followUps) != 4 {
+		t.Errorf("the follow-ups are %v, want all but the overlap", followUps)
+	}
+}
+
+func TestNameHoldsTheRun(t *testing.T) {
+	for i, c := range probedTable(cluster(0), 3*time.Second, 20*ms, 20*ms).Cases() {
+		c.Run.Order = uint64(i)
+		parsed, err := artifact.ParseRun("0x1:" + c.Run.Name())
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := Parse(parsed.Sites); got == nil || !reflect.DeepEqual(*got, c.Run) {
+			t.Errorf("%s is read as %+v, want %+v", c.Run.Name(), got, c.Run)
+		}
+	}
+}
+
+func TestSlowestFunctionDecidesTheTakeover(t *testing.T) {
+	var now time.Duration
+	h := history.New(func() (time.Duration, uint64) { return now, uint64(now) })
+	record := func(function string, call, ret time.Duration, end func(*history.Op)) {
+		now = call
+		op := h.Invoke("client", function, nil)
+		now = ret
+		end(op)
+	}
+	succeed, timeOut := func(op *history.Op) { op.OK(nil) }, func(op *history.Op) { op.Unknown("timeout") }
+	record("put", 990*ms, 1005*ms, succeed) // it has begun before the fault
+	record("get", 1010*ms, 1020*ms, succeed)
+	record("put", 1030*ms, 2030*ms, timeOut)
+	record("put", 2400*ms, 2500*ms, succeed)
+	record("put", 2600*ms, 2700*ms, succeed)
+	record("delete", 4900*ms, 5100*ms, succeed) // it ends after the heal
+	if got, isStalled := takeover(h, time.Second, 5*time.Second); got != 1500*ms || isStalled {
+		t.Errorf("the takeover takes %v, and is stalled: %v; want 1.5s", got, isStalled)
+	}
+	if got, isStalled := takeover(h, time.Second, 2450*ms); !isStalled {
+		t.Errorf("the takeover takes %v, although only reads succeed", got)
+	}
+}
+
+// TestSituationsMeanTheSameForEverySeed: a round goes on where the round before it has ended, although another server leads.
+func TestSituationsMeanTheSameForEverySeed(t *testing.T) {
+	situations := func(takeovers ...time.Duration) (list []Situation) {
+		for _, c := range probedTable(cluster(0), takeovers...).Cases() {
+			if slices.Contains(list, c.Situation) {
+				t.Errorf("two cases have the situation %+v", c.Situation)
+			}
+			list = append(list, c.Situation)
+		}
+		return list
+	}
+	if a, b := situations(time.Second, 30*ms, 20*ms), situations(30*ms, 20*ms, time.Second); !slices.Equal(a, b) {
+		t.Errorf("the situations are\n%v\nand with another leader\n%v", a, b)
+	}
+}
+
+func TestServerThatIsNeverReplacedComesFirst(t *testing.T) {
+	table := probedTable(cluster(0), 20*ms, 20*ms, 20*ms)
+	table.LearnProbe(table.Probes()[2], &Observation{Fired: true, IsStalled: true})
+	if first := table.Cases()[0]; first.Victim != "n3" || first.Situation.Length != Doubling {
+		t.Errorf("the first case takes %s away %s, want n3 %s", first.Victim, first.Situation.Length, Doubling)
+	}
+}

@@ -1,0 +1,138 @@
+package failover
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/history"
+)
+
+// System is what a run shows of the test that it belongs to.
+type System struct {
+	Takedowns  []fault.Takedown // empty if the test gets no search of failovers
+	Ready      time.Duration    // when the fault phase begins
+	Quiet      time.Duration    // when it ends
+	CanResize  bool             // the test has a quiet phase, and no script that relies on its time
+	MayOverlap bool             // the test's budget lets two servers be away at once
+}
+
+// Observation is what the search learns from one of its runs. Workers send it as JSON.
+type Observation struct {
+	// These fields are for a run without faults.
+	System  *System         `json:",omitempty"`
+	Moments []OperationTime `json:",omitempty"` // one successful operation for each function; empty without a history
+
+	// These fields are for a run with faults.
+	Fired bool // all of its faults have happened
+	// Takeover is how long clients have waited until each kind of operation succeeded again, while the first fault lasted.
+	// It is 0 if nothing has succeeded, if the run is stalled, and if the fault has waited for a trigger.
+	Takeover time.Duration
+	// IsStalled says that some kind of operation has stopped succeeding for as long as that fault lasted.
+	IsStalled bool
+}
+
+// OperationTime says when an operation has run.
+type OperationTime struct {
+	IdleAt       time.Duration // a moment before it, at which as few operations as possible were running
+	Call, Return time.Duration
+}
+
+// Observe returns what a run shows. faults are the faults that it has armed.
+func Observe(r *Run, system System, h *history.History, faults []fault.Fault) *Observation {
+	if len(r.Outages) == 0 {
+		return &Observation{System: &system, Moments: moments(h, system)}
+	}
+	o := &Observation{Fired: true}
+	for n, outage := range r.Outages {
+		o.Fired = o.Fired && slices.ContainsFunc(faults, func(f fault.Fault) bool {
+			return f.ID == outage.faultID(n) && (f.Outcome == fault.Fired || f.Outcome == fault.Inert)
+		})
+	}
+	if first := r.Outages[0]; o.Fired && first.Trigger == "" {
+		o.Takeover, o.IsStalled = takeover(h, first.At, first.At+first.For)
+	}
+	return o
+}
+
+// function is what the operations of one function show of an outage.
+type function struct {
+	name      string
+	hasWorked bool          // before the outage
+	calls     int           // during the outage
+	recovered time.Duration // when the first of those calls has succeeded; 0 if none has
+}
+
+// takeover returns how long it took, from the start of an outage, until each function had succeeded again. A read often
+// succeeds long before a write, so the slowest function decides.
+//
+// A function that never succeeds stalls the run, if it has worked before and clients have tried it more than once. A
+// rare call can fail for its own reasons, such as a transfer of the leadership to the victim.
+func takeover(h *history.History, start, end time.Duration) (slowest time.Duration, isStalled bool) {
+	var functions []function
+	for op := range h.All() {
+		i := slices.IndexFunc(functions, func(f function) bool { return f.name == op.Function })
+		if i < 0 {
+			i, functions = len(functions), append(functions, function{name: op.Function})
+		}
+		f, isOK := &functions[i], op.Status == history.OK
+		switch {
+		case op.Invoke.Time <= start:
+			f.hasWorked = f.hasWorked || isOK
+		case op.Invoke.Time < end:
+			f.calls++
+			if isOK && op.Return.Time < end && (f.recovered == 0 || op.Return.Time < f.recovered) {
+				f.recovered = op.Return.Time
+			}
+		}
+	}
+	for _, f := range functions {
+		if f.hasWorked && f.calls > 1 && f.recovered == 0 {
+			return 0, true
+		}
+		slowest = max(slowest, f.recovered-start)
+	}
+	// A client may wait for one response throughout the outage.
+	return slowest, slowest == 0 && slices.ContainsFunc(functions, func(f function) bool { return f.hasWorked })
+}
+
+// A system works for the fault phase divided by warmUpDivisor before its first fault, so that it has some state to lose.
+const warmUpDivisor = 16
+
+// moments picks the first successful operation of each function, once the system has worked for a while. It leaves half
+// of the fault phase to the faults.
+func moments(h *history.History, system System) (picked []OperationTime) {
+	var successes []*history.Operation
+	for op := range h.All() {
+		if op.Status == history.OK && op.Invoke.Time > system.Ready && op.Return.Time < (system.Ready+system.Quiet)/2 {
+			successes = append(successes, op)
+		}
+	}
+	if len(successes) == 0 {
+		return nil
+	}
+	earliest := min(successes[0].Return.Time+(system.Quiet-system.Ready)/warmUpDivisor, successes[len(successes)-1].Invoke.Time)
+	var functions []string
+	for _, op := range successes {
+		if op.Invoke.Time >= earliest && !slices.Contains(functions, op.Function) {
+			functions = append(functions, op.Function)
+			picked = append(picked, OperationTime{IdleAt: idleBefore(h, op, system.Ready), Call: op.Invoke.Time, Return: op.Return.Time})
+		}
+	}
+	slices.SortStableFunc(picked, func(a, b OperationTime) int { return cmp.Compare(a.Call, b.Call) })
+	return picked
+}
+
+// idleBefore returns the middle between an operation's call and the latest call or return before it.
+func idleBefore(h *history.History, op *history.Operation, ready time.Duration) time.Duration {
+	latest := ready
+	for other := range h.All() {
+		for _, at := range [...]time.Duration{other.Invoke.Time, other.Return.Time} {
+			if at < op.Invoke.Time {
+				latest = max(latest, at)
+			}
+		}
+	}
+	return (latest + op.Invoke.Time) / 2
+}

@@ -1,0 +1,56 @@
+package failover
+
+// Situation is one combination of the table's choices. It means the same for every seed.
+type Situation struct {
+	// Rank stands for the victim. The server that clients miss for longest has the rank 0, such as a leader.
+	Rank     int
+	Takedown string
+	Moment   Moment
+	Length   Length
+	FollowUp FollowUp
+
+	Variant int // tells apart the cases that differ only in their operation, or in a length that doubles
+}
+
+// Moment says when the first fault begins.
+type Moment string
+
+// The moments.
+const (
+	WhileIdle     Moment = "while idle"
+	AfterResponse Moment = "right after a response"
+	AtMessage     Moment = "at a message"
+	AtSync        Moment = "at a sync"
+)
+
+// Length says how long the first fault lasts.
+type Length string
+
+// The lengths.
+const (
+	UntilQuiet    Length = "until the quiet phase"
+	UntilTakeover Length = "until the takeover"
+	UntilMovedOn  Length = "until the others have moved on"
+	Doubling      Length = "for lengths that double" // no client shows a takeover
+	ForMinutes    Length = "for minutes"
+)
+
+// FollowUp says what follows the first fault.
+type FollowUp string
+
+// The follow-ups.
+const (
+	Heal             FollowUp = "the heal"
+	VictimInCatchUp  FollowUp = "a second fault on the victim during its catch-up"
+	OtherInCatchUp   FollowUp = "a fault on another server during the catch-up"
+	OtherInTakeover  FollowUp = "a fault on another server during the takeover"
+	FurtherFailovers FollowUp = "further failovers"
+)
+
+// Case is a situation with its run for one seed.
+type Case struct {
+	Situation Situation
+	Victim    string
+	Run       Run
+	IsProbe   bool // its situation has no rank yet
+}

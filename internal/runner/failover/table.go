@@ -1,0 +1,263 @@
+package failover
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/hmdsefi/faultline/fault"
+)
+
+// Table makes the cases for one seed.
+type Table struct {
+	system  System
+	servers []string
+	moments []OperationTime
+	// takeovers has the takeover that its probe has shown, for each of the servers. It is 0 if there was none.
+	takeovers []time.Duration
+	isStalled []bool // the others have not replaced that server
+}
+
+// NewTable returns the table for the seed of a run without faults.
+func NewTable(base *Observation) *Table {
+	t := &Table{system: *base.System, servers: Servers(base.System.Takedowns), moments: base.Moments}
+	t.takeovers, t.isStalled = make([]time.Duration, len(t.servers)), make([]bool, len(t.servers))
+	if len(t.moments) == 0 {
+		at := t.system.Ready + t.phase()/4
+		t.moments = []OperationTime{{IdleAt: at, Call: at, Return: at}}
+	}
+	return t
+}
+
+func (t *Table) phase() time.Duration { return t.system.Quiet - t.system.Ready }
+
+// Probes returns one case for each server, which keeps that server away for as long as it may. The probes show the lengths
+// for the other cases.
+func (t *Table) Probes() (cases []Case) {
+	for victim := range t.servers {
+		if allowed := silentFirst(t.takedownsOf(victim)); !allowed[0].IsLong {
+			probe := t.untilQuiet(allowed[0])
+			probe.IsProbe = true
+			cases = append(cases, probe)
+		}
+	}
+	return cases
+}
+
+// untilQuiet returns the longest case of a takedown.
+func (t *Table) untilQuiet(d fault.Takedown) Case {
+	s := t.outage(d, WhileIdle, 0)
+	s.For = fit(d, t.system.Quiet-s.At)
+	return Case{Situation: t.situation(d, WhileIdle, UntilQuiet, Heal), Victim: d.Victim, Run: t.run(s)}
+}
+
+func (t *Table) situation(d fault.Takedown, moment Moment, length Length, followUp FollowUp) Situation {
+	rank := slices.Index(t.victims(), slices.Index(t.servers, d.Victim))
+	return Situation{Rank: rank, Takedown: d.Name, Moment: moment, Length: length, FollowUp: followUp}
+}
+
+// LearnProbe takes what a probe has shown.
+func (t *Table) LearnProbe(c Case, o *Observation) {
+	victim := c.Run.Outages[0].Victim
+	t.takeovers[victim], t.isStalled[victim] = o.Takeover, o.IsStalled
+}
+
+// silentFirst sorts the takedowns that silence their victim first, because a victim that still serves hides the takeover.
+func silentFirst(list []fault.Takedown) []fault.Takedown {
+	// A pause is best, because it leaves the others to their timeouts. A kill resets their connections.
+	rank := func(d fault.Takedown) int {
+		if d.IsLong {
+			return -2
+		}
+		return slices.Index([]fault.Kind{fault.PowerLoss, fault.Kill, fault.Pause}, d.Fault.Kind)
+	}
+	slices.SortStableFunc(list, func(a, b fault.Takedown) int { return cmp.Compare(rank(b), rank(a)) })
+	return list
+}
+
+// victims returns the positions of the servers. The server that clients miss for longest comes first, such as a leader.
+func (t *Table) victims() []int {
+	order := make([]int, len(t.servers))
+	for i := range order {
+		order[i] = i
+	}
+	missedFor := func(victim int) time.Duration {
+		if t.isStalled[victim] {
+			return t.phase()
+		}
+		return t.takeovers[victim]
+	}
+	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(missedFor(b), missedFor(a)) })
+	return order
+}
+
+// takedownsOf returns what may happen to a server.
+func (t *Table) takedownsOf(victim int) []fault.Takedown {
+	return slices.DeleteFunc(slices.Clone(t.system.Takedowns), func(d fault.Takedown) bool { return d.Victim != t.servers[victim] })
+}
+
+// Cases returns all cases, once the probes have run. A budget may not afford all of them, so each part of a
+// situation changes early: the list goes through the takedowns of the first victim, with other choices each time.
+// The first victim gets as many runs as the other victims together.
+func (t *Table) Cases() []Case {
+	var lists [][]Case
+	for _, victim := range t.victims() {
+		var ofVictim [][]Case
+		for i, d := range t.takedownsOf(victim) {
+			ofVictim = append(ofVictim, t.casesOf(d, i))
+		}
+		lists = append(lists, Interleave(ofVictim...))
+	}
+	return Interleave(lists[0], Interleave(lists[1:]...))
+}
+
+// casesOf returns the cases of one takedown. offset makes different takedowns begin with different choices.
+func (t *Table) casesOf(d fault.Takedown, offset int) []Case {
+	if d.IsLong {
+		return t.longCases(d)
+	}
+	moments := []Moment{AfterResponse, AtMessage, WhileIdle, AtSync}
+	followUps := []FollowUp{VictimInCatchUp, FurtherFailovers, OtherInCatchUp, OtherInTakeover}
+	var heals, others []Case
+	for i := range moments {
+		for k, length := range t.lengths(d) {
+			moment := moments[(i+k+offset)%len(moments)]
+			for operation := range t.moments {
+				heals = t.appendCase(heals, d, t.situation(d, moment, length.name, Heal), operation+i+offset, length.lasts)
+			}
+			// A follow-up needs to know when the first fault ends, so that fault waits for no trigger.
+			followUp := followUps[(i+k+offset)%len(followUps)]
+			others = t.appendCase(others, d, t.situation(d, AfterResponse, length.name, followUp), i+offset, length.lasts)
+		}
+	}
+	return slices.Insert(Interleave(heals, others), min(2, len(heals)), t.untilQuiet(d))
+}
+
+// longCases returns the cases whose run grows to fit an outage of minutes.
+func (t *Table) longCases(d fault.Takedown) (cases []Case) {
+	if !t.system.CanResize {
+		return nil
+	}
+	for _, followUp := range []FollowUp{Heal, FurtherFailovers} {
+		cases = t.appendCase(cases, d, t.situation(d, AfterResponse, ForMinutes, followUp), 0, d.For.Max)
+	}
+	return cases
+}
+
+// Reorderings returns the cases that are worth repeating with other orders of goroutines. A server that resumes after
+// a takeover finds its timers, its requests and the news of its successor all at once.
+func (t *Table) Reorderings() (cases []Case) {
+	victim := t.victims()[0]
+	for _, d := range t.takedownsOf(victim) {
+		if d.Fault.Kind != fault.Pause || d.IsLong {
+			continue
+		}
+		for _, length := range t.lengths(d) {
+			if length.name != UntilMovedOn {
+				cases = t.appendCase(cases, d, t.situation(d, AfterResponse, length.name, Heal), 0, length.lasts)
+			}
+		}
+	}
+	return cases
+}
+
+// length is a [Length] with its duration.
+type length struct {
+	name  Length
+	lasts time.Duration
+}
+
+// lengths returns how long a takedown lasts in its cases.
+func (t *Table) lengths(d fault.Takedown) (list []length) {
+	room := t.system.Quiet - t.moments[len(t.moments)-1].Return
+	takeover := t.takeoverOf(slices.Index(t.servers, d.Victim))
+	if takeover == 0 {
+		for lasts := room / 32; lasts <= room/2; lasts *= 2 {
+			list = append(list, length{Doubling, fit(d, lasts)})
+		}
+	} else {
+		list = append(list, length{UntilTakeover, fit(d, min(takeover, room))})
+		list = append(list, length{UntilMovedOn, fit(d, min(max(2*takeover, room/2), room))})
+	}
+	return slices.CompactFunc(list, func(a, b length) bool { return a.lasts == b.lasts })
+}
+
+// takeoverOf returns how long a server must be away until the others have taken over, or 0. It adds a margin, because
+// each run draws its own timeouts.
+func (t *Table) takeoverOf(victim int) time.Duration { return t.takeovers[victim] * 5 / 4 }
+
+// fit returns the length closest to lasts that the rules allow, in whole milliseconds.
+func fit(d fault.Takedown, lasts time.Duration) time.Duration {
+	if d.For.Max > 0 {
+		lasts = min(max(lasts, d.For.Min), d.For.Max)
+	}
+	return max(lasts.Truncate(time.Millisecond), time.Millisecond)
+}
+
+// outage returns a fault without a length. operation selects one of the operations that the run without faults has shown.
+func (t *Table) outage(d fault.Takedown, moment Moment, operation int) Outage {
+	s := Outage{Takedown: d.Name, Victim: slices.Index(t.servers, d.Victim)}
+	switch op := t.moments[operation%len(t.moments)]; moment {
+	case WhileIdle:
+		s.At = op.IdleAt
+	case AfterResponse:
+		s.At = op.Return
+	case AtMessage:
+		s.At, s.Trigger = op.Call, afterSend
+	case AtSync:
+		s.At, s.Trigger = op.Call, beforeSync
+	}
+	s.At = s.At.Truncate(time.Microsecond) + time.Microsecond
+	return s
+}
+
+// appendCase adds the case of a situation, unless its follow-up is not allowed or does not fit into the run.
+func (t *Table) appendCase(cases []Case, d fault.Takedown, situation Situation, operation int, lasts time.Duration) []Case {
+	first := t.outage(d, situation.Moment, operation)
+	first.For = fit(d, lasts)
+	limit := t.system.Quiet
+	if d.IsLong {
+		limit += first.For
+	}
+	later := t.followUp(situation.FollowUp, first, operation, limit)
+	if len(later) == 0 && situation.FollowUp != Heal {
+		return cases
+	}
+	r := t.run(append([]Outage{first}, later...)...)
+	if d.IsLong {
+		r.Phase = (limit - t.system.Ready).Truncate(time.Millisecond)
+	}
+	for _, earlier := range cases {
+		if earlier.Situation == situation {
+			situation.Variant++
+		}
+	}
+	return append(cases, Case{Situation: situation, Victim: d.Victim, Run: r})
+}
+
+// run returns a run whose quiet phase begins soon after its last fault. A fault with a trigger may begin much later
+// than planned, so the gap is a whole takeover.
+func (t *Table) run(outages ...Outage) Run {
+	r := Run{Outages: outages}
+	var end time.Duration
+	for _, s := range outages {
+		end = max(end, s.At+s.For)
+	}
+	gap := max(slices.Max(t.takeovers), t.phase()/warmUpDivisor)
+	if phase := (end + gap - t.system.Ready).Truncate(time.Millisecond); t.system.CanResize && phase < t.phase() {
+		r.Phase = phase
+	}
+	return r
+}
+
+// Interleave merges lists. It takes one element from each list in turn.
+func Interleave[T any](lists ...[]T) (merged []T) {
+	for i := 0; slices.ContainsFunc(lists, func(list []T) bool { return i < len(list) }); i++ {
+		for _, list := range lists {
+			if i < len(list) {
+				merged = append(merged, list[i])
+			}
+		}
+	}
+	return merged
+}
