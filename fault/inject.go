@@ -80,6 +80,7 @@ type planned struct {
 	in      *Injector
 	stream  kernel.Stream
 	limited bool    // the budget counts
+	spares  bool    // see [Options.SparesStopped]
 	before  Outcome // as it was recorded
 	matches int
 	fired   bool // it will not fire any more
@@ -127,6 +128,9 @@ type Options struct {
 	// up and connected (of one or two servers, one may go). Replays do as they
 	// are told, without it.
 	Budget bool
+	// SparesStopped skips a crash whose node is already down, because the end of the crash
+	// would start that node. It does not apply to the script.
+	SparesStopped bool
 }
 
 // NewInjector returns an injector for a system.
@@ -259,6 +263,7 @@ func (in *Injector) Arm(faults []Fault, opt Options) error {
 		seen[f.ID] = true
 		p := in.newPlanned(f)
 		p.limited = opt.Budget && i >= len(opt.Script)
+		p.spares = opt.SparesStopped && i >= len(opt.Script)
 		list = append(list, p)
 	}
 	for _, p := range list {
@@ -309,7 +314,7 @@ func (in *Injector) fire(p *planned, at *kernel.Node) {
 	}
 	nodes := in.resolve(p, at)
 	switch {
-	case len(nodes) == 0 && !p.everywhere():
+	case len(nodes) == 0 && !p.everywhere(), p.spares && p.Kind.restarts() && !slices.ContainsFunc(nodes, (*kernel.Node).Alive):
 		p.Outcome = NoTarget
 	case p.limited && p.info.takesOut && in.exhausted(in.taken(p, nodes)):
 		p.Outcome = Skipped

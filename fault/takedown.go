@@ -25,15 +25,20 @@ type Takedown struct {
 // group "servers" has two or more working nodes.
 //
 // A rule with a trigger or a role allows nothing, and neither does a rule whose faults never end. A fault may outlast
-// the For of a rule of [Default], but stays within a For that was written or changed.
+// the For of a rule of [Default] or [Dependency], but stays within a For that was written or changed. A test that has
+// shortened one default rule relies on short faults, so all of its rules keep their For.
 func (in *Injector) Takedowns(rules Rules) (list []Takedown) {
 	servers := in.working(in.groups["servers"])
 	if len(servers) < 2 {
 		return nil
 	}
+	mayOutlast := !slices.ContainsFunc(rules, func(r Rule) bool { return r.preset && r.For.Max < r.builtInFor.Max })
 	for _, r := range rules {
-		if len(r.Whens) > 0 || r.Target.Role != "" || r.programs || r.For.Max == 0 {
+		if len(r.Whens) > 0 || r.Target.Role != "" || r.programs || r.searched || r.For.Max == 0 {
 			continue
+		}
+		if slices.Contains(r.Picks, SameMinority) && !slices.ContainsFunc(r.Picks, func(p Pick) bool { return p == One || p == Minority }) {
+			r.Target.Pick = SameMinority // the rule spares the other servers
 		}
 		targets := slices.DeleteFunc(slices.Clone(servers), func(n *kernel.Node) bool { return !in.reaches(r.Target, n) })
 		for i, victim := range targets {
@@ -41,6 +46,9 @@ func (in *Injector) Takedowns(rules Rules) (list []Takedown) {
 				continue
 			}
 			for _, t := range r.takedowns(slices.Concat(targets[i:], targets[:i])) {
+				if mayOutlast && !r.long && r.For == r.builtInFor {
+					t.For = Span{}
+				}
 				list = addTakedown(list, t)
 			}
 		}
@@ -52,12 +60,9 @@ func (in *Injector) Takedowns(rules Rules) (list []Takedown) {
 func (r *Rule) takedowns(servers []*kernel.Node) (list []Takedown) {
 	victim := servers[0].Name()
 	add := func(name string, f Fault) {
-		t := Takedown{Name: name, Victim: victim, Fault: f, IsLong: r.long}
+		t := Takedown{Name: name, Victim: victim, Fault: f, For: r.For, IsLong: r.long}
 		if r.long {
 			t.Name = "long-" + name
-		}
-		if r.long || r.For != r.builtInFor {
-			t.For = r.For
 		}
 		list = append(list, t)
 	}

@@ -25,6 +25,10 @@ func TestTakedowns(t *testing.T) {
 	written := Rule{Kind: Isolate, Every: time.Second, For: Span{ms, sec}, Target: servers}
 	shortened := Default().Only(Kill)
 	shortened[0].For.Max = 100 * ms
+	capped := Default().Only(Kill, Pause)
+	for i := range capped {
+		capped[i].For.Max = min(capped[i].For.Max, 2*sec) // the kills already end by then
+	}
 	tests := []struct {
 		name    string
 		servers int
@@ -37,6 +41,7 @@ func TestTakedowns(t *testing.T) {
 		{"without crashes", 3, Default().WithoutCrashes().Without(Pause, Bridge, OneWay), "cut from @servers"},
 		{"a written limit", 3, Rules{written}, "cut up to 1s"},
 		{"a changed default", 3, shortened, "kill up to 100ms"},
+		{"a cap on all defaults", 3, capped, "kill up to 2s, pause up to 2s, pause-stop-clock up to 2s, pause-timers-last up to 2s"},
 		{"a role", 3, LeaderClocks("leader"), ""},
 		{"a kill for good", 3, Rules{{Kind: Kill, Every: sec, Target: servers}}, ""},
 		{"another target", 3, Rules{{Kind: Kill, Every: sec, For: Span{ms, sec}, Target: Target{Nodes: []string{"n2"}}}}, ""},
@@ -71,6 +76,13 @@ func TestTakedownsSpareANodeThatNeverRestarts(t *testing.T) {
 		if d.Victim == "n2" && d.Fault.Kind.restarts() {
 			t.Errorf("n2 gets %s", d.Name)
 		}
+	}
+}
+
+func TestTakedownsStayWithinTheSameMinority(t *testing.T) {
+	rule := Rule{Kind: Kill, Every: sec, For: Span{ms, sec}, Target: Target{Group: "servers"}, Picks: []Pick{SameMinority}}
+	if list := injectorWithServers(3).Takedowns(Rules{rule}); len(list) != 1 {
+		t.Errorf("the rule allows %v, want a kill of one server", list)
 	}
 }
 

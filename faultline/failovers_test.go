@@ -3,6 +3,7 @@ package faultline
 import (
 	"errors"
 	"regexp"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -97,6 +98,35 @@ func failoverScenarios() map[string]scenario {
 			w.QuietAt()
 			longOutages(w)
 		}),
+		"failover-stopped": standbyPair(patience, true, func(w *World) {
+			w.Faults(fault.Default().Only(fault.PowerLoss))
+			w.Script(fault.Fault{Kind: fault.Kill, At: time.Millisecond, Target: fault.Target{Nodes: []string{"n2"}}})
+			w.Invariant("n2 stays down", func(*Node) error {
+				quiet, _ := w.QuietAt()
+				if now := w.Sim().Now().Sub(0); now > time.Millisecond && now < quiet && w.Sim().Node("n2").Alive() {
+					return errors.New("n2 has started")
+				}
+				return nil
+			})
+		}),
+		"failover-cut-short": standbyPair(patience, false, func(w *World) {
+			w.Script(fault.Fault{Kind: fault.Pause, At: 10 * time.Second, For: time.Minute, Target: fault.Target{Nodes: []string{"n1"}}})
+		}),
+		"failover-setup": standbyPair(patience, true, func(w *World) {
+			pauses(w)
+			if quiet, _ := w.QuietAt(); quiet < 25*time.Second {
+				panic("the setup needs the whole fault phase")
+			}
+		}),
+		"failover-fatal": standbyPair(patience, true, func(w *World) {
+			pauses(w)
+			w.Final("the run is long enough", func() error {
+				if w.Sim().Now().Sub(0) < 30*time.Second {
+					runtime.Goexit() // as t.Fatal does
+				}
+				return nil
+			})
+		}),
 		"failover-counts": standbyPair(patience, true, func(w *World) {
 			pauses(w)
 			w.Final("the run is long enough", func() error {
@@ -146,9 +176,30 @@ func TestFailoversKeepAWrittenLimit(t *testing.T) {
 
 // TestShortenedRunIsNoFalseAlarm: a check may rely on Options.Duration, although the search ends most runs early.
 func TestShortenedRunIsNoFalseAlarm(t *testing.T) {
-	if o := runScenario(t, "failover-counts"); o.failed || !strings.Contains(o.text, "failed in a failover that the search had shortened") {
-		t.Errorf("the test fails, or has no note:\n%s", o.text)
+	for _, name := range []string{"failover-counts", "failover-setup"} {
+		if o := runScenario(t, name); o.failed || !strings.Contains(o.text, "failed in a failover that the search had shortened") {
+			t.Errorf("%s fails, or has no note:\n%s", name, o.text)
+		}
 	}
+	runScenario(t, "failover-fatal").wants(t, "the search of failovers has shortened this run", "return an error")
+}
+
+func TestFailoversLeaveAStoppedServerDown(t *testing.T) {
+	if o := runScenario(t, "failover-stopped"); o.failed || !strings.Contains(o.text, "failovers in 20 runs") {
+		t.Errorf("the test fails, or has no failovers:\n%s", o.text)
+	}
+}
+
+// TestFailoversOfALaterLapRunAgain: editors rerun a subtest that has failed by its exact name.
+func TestFailoversOfALaterLapRunAgain(t *testing.T) {
+	for _, subtest := range []string{"failovers", "more_failovers", "more_failovers#01"} {
+		runScenarioArgs(t, "failover-split", []string{"-test.run=^TestScenario$//^" + subtest + "$"}).wants(t, "both servers are primary")
+	}
+}
+
+// TestStorySaysHowLongAnOutageLasted: the quiet phase ends the pause long before its time.
+func TestStorySaysHowLongAnOutageLasted(t *testing.T) {
+	runScenario(t, "failover-cut-short", "FAULTLINE_SHRINK=off").wants(t, "10.000s  pause on n1 for 15s")
 }
 
 // TestLongOutageGrowsTheRun: the takeover needs twice Options.Duration.

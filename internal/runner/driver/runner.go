@@ -88,7 +88,7 @@ func (rn *runner) noteErrorCall(x *run.Result) {
 		Check:   failure.KindError,
 		Time:    x.End.Time,
 		Event:   x.End.Events,
-		Message: "the code under test called t.Error or t.Fail, or t.FailNow in a deferred call; its text is in the output of the test",
+		Message: "the code under test called t.Error or t.Fail, or t.FailNow in a deferred call; its text is in the output of the test" + x.ErrorCallHint,
 	}
 	if rn.HasRaceDetector() {
 		x.Failure.Message += "\na data race outside of ordinary programs has the same effect"

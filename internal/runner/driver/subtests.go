@@ -1,6 +1,9 @@
 package driver
 
 import (
+	"cmp"
+	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/hmdsefi/faultline/human"
@@ -41,7 +44,7 @@ func (l *loop) runAll() {
 			l.runShared(laterRounds+countedSubtests[r.Kind], r.Kind, l.concludeAtSite)
 		case countedSubtests[r.Kind] != "":
 			hasBegun[r.Kind] = true
-			l.runShared(countedSubtests[r.Kind], r.Kind, l.concludeAtSite)
+			l.runShared(cmp.Or(l.selectedSubtest(r.Kind), countedSubtests[r.Kind]), r.Kind, l.concludeAtSite)
 		case (passed || l.sweep.hasRepeats || l.policy.GoesOnAfterFindings) && l.sharesSubtest(r): // after a failure the next seed may well need a subtest
 			passed = l.runSeeds()
 		default:
@@ -59,14 +62,29 @@ func (l *loop) runAll() {
 // them. All rounds then run in the subtest that the pattern names.
 func (l *loop) keepRoundsTogether() {
 	var leftOut []search.Kind
-	for kind, name := range countedSubtests {
-		if !l.Test.MaySelect(name) && !l.Test.MaySelect(laterRounds+name) {
+	for kind := range countedSubtests {
+		if l.selectedSubtest(kind) == "" {
 			leftOut = append(leftOut, kind)
 		}
 	}
 	if len(leftOut) < len(countedSubtests) {
 		l.plan.Drop(leftOut...)
 	}
+}
+
+// selectedSubtest returns the first name that go test selects, of those that the rounds of a kind of run can have.
+// So a rerun of a later round makes the whole search. It returns "" if go test selects none.
+func (l *loop) selectedSubtest(kind search.Kind) string {
+	const mostRounds = 10 // of any plan
+	name := countedSubtests[kind]
+	names := []string{name, laterRounds + name}
+	for n := 1; len(names) < mostRounds; n++ {
+		names = append(names, fmt.Sprintf("%s%s#%02d", laterRounds, name, n)) // as package testing numbers equal names
+	}
+	if i := slices.IndexFunc(names, l.Test.MaySelect); i >= 0 {
+		return names[i]
+	}
+	return ""
 }
 
 // sharesSubtest reports whether a run needs a subtest of its own only if it fails. The first seed always has

@@ -172,7 +172,7 @@ func (t *Table) lengths(d fault.Takedown) (list []length) {
 	room := t.system.Quiet - t.moments[len(t.moments)-1].Return
 	takeover := t.takeoverOf(slices.Index(t.servers, d.Victim))
 	if takeover == 0 {
-		for lasts := room / 32; lasts <= room/2; lasts *= 2 {
+		for lasts := max(room/32, time.Millisecond); lasts <= room/2; lasts *= 2 {
 			list = append(list, length{Doubling, fit(d, lasts)})
 		}
 	} else {

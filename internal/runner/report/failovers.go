@@ -180,7 +180,7 @@ func (c *FailoverCoverage) writeDetails(b *strings.Builder) {
 		}
 		fmt.Fprintf(b, "\n\t  %-7s %s", column.name+":", strings.Join(parts, ", "))
 	}
-	if c.slowest > 0 {
+	if c.slowest > 0 && c.noTakeover() == nil {
 		fmt.Fprintf(b, "\n\t  the slowest takeover took %v", c.slowest.Round(time.Millisecond))
 	}
 }

@@ -35,6 +35,7 @@ type Result struct {
 	System        *System         // what the run has left; nil if it was abandoned
 	IsFinal       bool            // every later run would have the same SetupErr
 	Replaced      *AtSites        // names the run that was made in place of Config.Sites; nil if that run stands
+	ErrorCallHint string          // ends the message if a call of t.Error has failed the run
 	References    References      // zero if the executor makes no reference runs
 	Scenario      Scenario        // zero for other tests
 }

@@ -31,7 +31,18 @@ type failovers struct {
 	queue       []failover.Case
 	made        int // runs; the count is the next run's order
 
-	queued []failover.Situation // in this pass through the table
+	queued        []failover.Situation // in this pass through the table
+	isInLaterPass bool
+}
+
+// firstPass proposes the runs of a search of failovers until it has been through its table once.
+type firstPass struct{ *failovers }
+
+func (f firstPass) Next(left time.Duration) *Run {
+	if r := f.failovers.Next(left); !f.isInLaterPass {
+		return r
+	}
+	return nil
 }
 
 // applies reports whether this process has failovers to search.
@@ -69,7 +80,7 @@ func (f *failovers) queueCases() {
 	f.coverage.List(all)
 	cases := slices.DeleteFunc(slices.Clone(all), func(c failover.Case) bool { return slices.Contains(f.queued, c.Situation) })
 	if len(cases) == 0 {
-		cases, f.queued = all, nil
+		cases, f.queued, f.isInLaterPass = all, nil, true
 	}
 	cases = cases[:min(len(cases), casesPerProbe*(1+len(f.table.Probes())))]
 	var repeats []failover.Case

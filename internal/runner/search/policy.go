@@ -87,7 +87,7 @@ func ForSystem(s Settings) *Plan {
 		}
 		// A later seed may have a cluster. And if go test selects one search, that search must run in one piece.
 		lateFailovers := row{strategy: t.failovers, percent: strategyPercent, most: s.Seeds, least: t.sites.least, until: s.For}
-		return []row{t.sites, t.seeds, t.lateSites, lateFailovers}
+		return append([]row{t.sites, t.seeds, t.lateSites, lateFailovers}, t.restOfFailovers(&s)...)
 	}
 	return p
 }
@@ -100,7 +100,7 @@ var lapPercents = [...]int{4, 4, 8, 17}
 const strategyPercent = 33
 
 // inLaps returns the rows in which the seeds, the failovers and the call sites of a cluster take turns. The failovers
-// get no more runs than the list has seeds, so a cheap test stays cheap. With a fixed number of seeds they get that many.
+// get as many runs as the list has seeds. Unless that number is fixed, they then finish their table if work is left.
 func (t *systemTable) inLaps(s *Settings) (rows []row) {
 	sum := 0
 	for _, percent := range lapPercents {
@@ -123,7 +123,15 @@ func (t *systemTable) inLaps(s *Settings) (rows []row) {
 	}
 	lastSeeds, lastFailovers := t.seeds, rows[len(rows)-2] // they get what the others have left
 	lastSeeds.percent, lastFailovers.percent, lastFailovers.until = 1, 0, s.For
-	return append(rows, lastSeeds, lastFailovers)
+	return slices.Concat(rows, []row{lastSeeds, lastFailovers}, t.restOfFailovers(s))
+}
+
+// restOfFailovers returns the row in which the failovers finish their table, or no row.
+func (t *systemTable) restOfFailovers(s *Settings) []row {
+	if s.FixedSeeds {
+		return nil
+	}
+	return []row{{strategy: firstPass{t.failovers}, until: s.For}}
 }
 
 // InRounds returns the plan of a system whose call sites take turns with some trials. usual is the default budget.

@@ -54,7 +54,7 @@ func (s *seeds) Learn(o *Outcome) {
 		s.hasSites, s.withSites = true, s.next
 	}
 	s.isLeftOut = s.isLeftOut || o.IsLeftOut && s.next == 0
-	if (o.HasFailovers || s.isLeftOut) && !s.hasFailovers {
+	if (o.HasFailovers && s.next < LeastSeeds || s.isLeftOut) && !s.hasFailovers {
 		s.hasFailovers, s.withFailovers = true, s.next
 	}
 	s.next++

@@ -52,8 +52,11 @@ func (r Recipe) Execute(deadline time.Time) *Result {
 	}
 	e := newExecution(r)
 	x := e.watch(deadline)
-	if x.World != nil && e.mayHaveFailedForItsLength(x) {
-		return e.repeatAtFullLength(r, x, deadline)
+	if x.World != nil && e.isShortened() {
+		if e.mayHaveFailedForItsLength(x) {
+			return e.repeatAtFullLength(r, x, deadline)
+		}
+		e.warnOfLength(x)
 	}
 	if x.World == nil || x.SetupErr != nil || x.Failure != nil || !e.needsFirstStart() {
 		return x

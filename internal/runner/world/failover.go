@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/internal/runner/failover"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/world/machines"
 	"github.com/hmdsefi/faultline/kernel"
@@ -19,19 +20,36 @@ func (r Recipe) withFailover() Recipe {
 	return r
 }
 
-// mayHaveFailedForItsLength reports whether the search of failovers has shortened the run, and that may be why it has
-// failed. A test's clients and final checks may rely on its full length. Its invariants and its servers cannot.
-func (e *execution) mayHaveFailedForItsLength(x *Result) bool {
+// isShortened reports whether the search of failovers has made the run shorter than the test's own runs.
+func (e *execution) isShortened() bool {
 	planned := e.Plan.Failover
-	if planned == nil || planned.Phase == 0 || planned.Phase >= e.recipe.Options.Phases.Quiet {
-		return false
-	}
+	return planned != nil && planned.Phase > 0 && planned.Phase < e.recipe.Options.Phases.Quiet
+}
+
+// mayHaveFailedForItsLength reports whether a shortened run must be repeated at full length. A test's setup, clients
+// and final checks may rely on that length. Its invariants and its servers cannot.
+func (e *execution) mayHaveFailedForItsLength(x *Result) bool {
 	f := x.Failure
-	if f == nil {
+	switch {
+	case f == nil:
 		return x.SetupErr != nil
+	case f.Kind == kernel.KindInvariant, failure.IsDataRace(f): // a repeat may miss a race
+		return false
+	case f.Kind == kernel.KindFatal: // package testing has already marked the test as failed
+		return false
+	case f.Kind == kernel.KindPanic:
+		return !slices.ContainsFunc(e.Machines.Group(machines.Servers), func(m *machines.Machine) bool { return m.Name() == f.Node })
 	}
-	isOnServer := slices.ContainsFunc(e.Machines.Group(machines.Servers), func(m *machines.Machine) bool { return m.Name() == f.Node })
-	return f.Time >= kernel.Time(e.Plan.Quiet) && f.Kind != kernel.KindInvariant && (f.Kind != kernel.KindPanic || !isOnServer)
+	return f.Check == failure.SetupCheck || f.Time >= kernel.Time(e.Plan.Quiet)
+}
+
+// warnOfLength tells the reader of a shortened run what to do if a call of t.Error or t.Fatal has failed it.
+func (e *execution) warnOfLength(x *Result) {
+	x.ErrorCallHint = fmt.Sprintf("\nthe search of failovers has shortened this run to %v; if the check relies on Options.Duration, "+
+		"return an error from it, which faultline confirms at full length", e.Plan.End)
+	if f := x.Failure; f != nil && f.Kind == kernel.KindFatal {
+		f.Message += x.ErrorCallHint
+	}
 }
 
 // repeatAtFullLength returns the run that takes the place of a shortened run, which has ended with short.

@@ -95,9 +95,19 @@ func (rd *faultReader) readFault(r *kernel.Record) {
 		rd.quietAt = rd.add(r, artifact.StepFault, attached, "the faults are over")
 		for _, f := range rd.active {
 			f.over = rd.quietAt
+			f.cutShort(rd.quietAt.Time)
 		}
 		rd.active = nil
 	}
+}
+
+// cutShort makes the text of a fault say how long it has really lasted, if it has ended before its time.
+func (f *firing) cutShort(end artifact.Duration) {
+	if !f.lasts || end >= f.until {
+		return
+	}
+	lasting := func(until artifact.Duration) string { return " for " + rounded(time.Duration(until-f.Time)).String() }
+	f.Text = strings.Replace(f.Text, lasting(f.until), lasting(end), 1)
 }
 
 // faultText describes the fault of a record, with rounded times.

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"cmp"
+	"time"
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/runner/failover"
@@ -16,7 +17,12 @@ func (p *Plan) resizeForFailover() {
 }
 
 // takedowns returns what the rules allow the search of failovers.
-func (p *Plan) takedowns() []fault.Takedown { return p.injector.Takedowns(p.rules) }
+func (p *Plan) takedowns() []fault.Takedown {
+	if cmp.Or(p.Quiet, p.End)-p.Ready < time.Millisecond { // the shortest outage
+		return nil
+	}
+	return p.injector.Takedowns(p.rules)
+}
 
 // failoverSystem returns what the search of failovers needs to know of the test.
 func (p *Plan) failoverSystem() failover.System {

@@ -142,7 +142,7 @@ func (p *Plan) Arm() error {
 		return err
 	}
 	budget := (p.Replay == nil || p.Reseed.Salt != 0 || p.FaultsOnly) && !p.Unrestricted
-	return p.arm(faults, fault.Options{Quiet: p.Quiet, End: p.End, Script: script, Budget: budget})
+	return p.arm(faults, fault.Options{Quiet: p.Quiet, End: p.End, Script: script, Budget: budget, SparesStopped: p.Failover != nil})
 }
 
 // draw draws random faults from the world's rules.
