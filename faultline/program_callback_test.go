@@ -128,6 +128,25 @@ func TestSetupUsesTheNetwork(t *testing.T) {
 	}
 }
 
+// TestCallbackLeavesATimer: the run's clock passes the timer of a callback, as the timeout of a refused request leaves it.
+func TestCallbackLeavesATimer(t *testing.T) {
+	ContinueSimulated(t)
+	_, err := Once(Options{Duration: 3 * time.Second}, 1, func(w *World) {
+		w.GoServers(1, func(*Node) {
+			for {
+				time.Sleep(time.Second)
+			}
+		})
+		w.Invariant("sets a timer", func(*Node) error {
+			time.AfterFunc(time.Millisecond, func() {})
+			return nil
+		})
+	})
+	if err != nil {
+		t.Error(err)
+	}
+}
+
 // TestCheckDrawsRandomBytes: a check that reads crypto/rand must not change the bytes that a program reads.
 func TestCheckDrawsRandomBytes(t *testing.T) {
 	ContinueSimulated(t)
