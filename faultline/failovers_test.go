@@ -44,7 +44,9 @@ func (s *standby) Receive(from string, msg any) {
 	switch {
 	case msg == "heartbeat":
 		s.heard = s.n.Sim().Now()
-		s.isPrimary = s.isPrimary && !(s.stepsDown && s.n.Name() == "n1")
+		if s.stepsDown && s.n.Name() == "n1" {
+			s.isPrimary = false
+		}
 	case s.isPrimary:
 		s.n.Send(from, msg)
 	}

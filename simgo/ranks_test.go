@@ -107,7 +107,7 @@ func TestKeysWithOneAddress(t *testing.T) {
 	type (
 		empty   struct{}
 		nothing struct{}
-		pair    struct{ first, second int }
+		pair    struct{ first, _ int }
 		texts   struct {
 			a, b string
 			p    *pair

@@ -116,6 +116,7 @@ func appendToOldFiles(today *workspace.Workspace, binary, results, coverage stri
 	if err != nil {
 		return err
 	}
-	lines := strings.Count(string(after), "\n") // each run has left a line in both files
+	// Each seed has left a line in both files. A seed that runs again with fewer faults leaves only a result.
+	lines := strings.Count(string(after), "\n") - strings.Count(string(after), `"fewer_faults":true`)
 	return mustContain(merge, out, fmt.Sprintf("%d runs in 1 file", lines))
 }

@@ -92,7 +92,7 @@ func (s Surroundings) rangesOverMaps(size int) {
 	tellOrders(s, "type", size, func(i int) reflect.Type { return reflect.ArrayOf(i, reflect.TypeFor[Object]()) })
 	tellOrders(s, "address", size, func(i int) netip.Addr { return netip.AddrFrom4([4]byte{10, 0, byte(i >> 8), byte(i)}) })
 	tellOrders(s, "time", size, func(i int) time.Time { return time.Unix(0, 0).In(time.FixedZone("zone", i)) })
-	tellOrders(s, "unique value", size, func(i int) unique.Handle[int] { return unique.Make(i) })
+	tellOrders(s, "unique value", size, unique.Make[int])
 	tellOrders(s, "unique pointer", size, func(i int) unique.Handle[any] { return unique.Make[any](&Object{i}) })
 	tellOrders(s, "weak pointer", size, func(i int) weak.Pointer[Object] { return weak.Make(&Object{i}) })
 }
