@@ -3,15 +3,10 @@ package faultline
 import (
 	"testing"
 
-	"github.com/hmdsefi/faultline/internal/runner/bridge"
 	"github.com/hmdsefi/faultline/internal/runner/driver"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/world"
 )
-
-func init() {
-	bridge.Parts = func(public any) *world.World { return public.(*World).parts }
-}
 
 // RunKind is [Run] for faultline's own kinds of test, such as scenario.Run. Other modules cannot name the types of its
 // parameters, and it may change in any release.

@@ -13,7 +13,7 @@ import (
 var layers = map[string][]string{
 	"scenario/internal": {
 		"shared", "feed", "state", "judge", "curl", "findings",
-		"system", "script", "breach", "model", "subscriber", "client", "reference", "learn",
+		"deployment", "system", "script", "breach", "model", "subscriber", "client", "reference", "learn",
 		"trial", "plan", "play", "streams", "upgrade", "strategy", "engine", "planted",
 	},
 }

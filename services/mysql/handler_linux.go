@@ -7,7 +7,7 @@ import (
 
 	"github.com/hmdsefi/faultline/faultline"
 	"github.com/hmdsefi/faultline/internal/runner/sqlnode"
-	"github.com/hmdsefi/faultline/internal/runner/world/upgrade"
+	"github.com/hmdsefi/faultline/internal/runner/world/services"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/kernel/fact"
 	"github.com/hmdsefi/faultline/services/mysql/internal/server"
@@ -118,17 +118,16 @@ func (h *handler) check(err error) {
 func (h *handler) save() (any, error) { return h.server.Freeze() }
 
 // migrate applies the migrations of an upgrade. It returns nil if the server refuses none.
-func (h *handler) migrate(scripts []sqlnode.Script) *upgrade.Problem {
+func (h *handler) migrate(scripts []sqlnode.Script) *services.Refusal {
 	for _, script := range scripts {
 		h.schemaChanges++
 		err := applyScript(h.server, h.opt.database(), script)
 		failed, inStatement := errors.AsType[*scriptError](err)
 		if refusal, ok := errors.AsType[*wire.Error](err); ok && inStatement {
-			return &upgrade.Problem{
+			return &services.Refusal{
 				Node:      h.node.Name(),
 				Error:     refusal.Message,
 				Statement: failed.place + ": " + failed.statement,
-				Refusal:   refusal.Message,
 			}
 		} else if err != nil {
 			h.check(fmt.Errorf("cannot apply %s; migrate in a command with Job: %w", script.Source, err))

@@ -15,9 +15,9 @@ import (
 	"unsafe"
 
 	"github.com/hmdsefi/faultline/faultline"
-	"github.com/hmdsefi/faultline/internal/runner/bridge"
 	"github.com/hmdsefi/faultline/internal/runner/sqlnode"
-	"github.com/hmdsefi/faultline/internal/runner/world/upgrade"
+	"github.com/hmdsefi/faultline/internal/runner/world"
+	"github.com/hmdsefi/faultline/internal/runner/world/services"
 	"github.com/hmdsefi/faultline/services/mysql/internal/server"
 	"github.com/hmdsefi/faultline/services/mysql/internal/wire"
 )
@@ -28,8 +28,8 @@ func (db *DB) open(name string, opt Options) (faultline.Service, error) {
 	if err != nil {
 		return faultline.Service{}, err
 	}
-	deployment := bridge.Parts(db.world).Upgrade
-	sources, pending, err := opt.sources().InOldRelease(deployment)
+	upgrade := world.PartsOf(db.world).Services.Upgrade
+	sources, pending, err := opt.sources().InOldRelease(upgrade)
 	if err != nil {
 		return faultline.Service{}, err
 	}
@@ -46,7 +46,7 @@ func (db *DB) open(name string, opt Options) (faultline.Service, error) {
 	p.Clock = h.clock
 	inspector := &inspector{server: p, database: opt.database()}
 	db.access.Server = inspector
-	deployment.AddMigration(func() *upgrade.Problem { return h.migrate(pending) })
+	upgrade.AddMigration(func() *services.Refusal { return h.migrate(pending) })
 	return faultline.Service{
 		Product:    "MySQL or MariaDB", // a replay compares only the versions of one product
 		Version:    p.Product + " " + p.Version,

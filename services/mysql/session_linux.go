@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/hmdsefi/faultline/internal/runner/bridge"
 	"github.com/hmdsefi/faultline/internal/runner/sqlnode"
+	"github.com/hmdsefi/faultline/internal/runner/world"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/kernel/fact"
 	"github.com/hmdsefi/faultline/services/mysql/internal/server"
@@ -215,7 +215,7 @@ func (s *session) noteRefusal(err *wire.Error) {
 		s.db.deadlocks++
 	}
 	if s.isRunning {
-		bridge.Parts(s.db.world).Upgrade.NoteFailedStatement(s.conn.Remote(), s.conversation.Text(), err.Message)
+		world.PartsOf(s.db.world).Services.Upgrade.NoteFailedStatement(s.conn.Remote(), s.conversation.Text(), err.Message)
 	}
 }
 

@@ -18,9 +18,9 @@ import (
 
 	"github.com/hmdsefi/faultline/faultline"
 	"github.com/hmdsefi/faultline/internal/protocol"
-	"github.com/hmdsefi/faultline/internal/runner/bridge"
 	"github.com/hmdsefi/faultline/internal/runner/sqlnode"
-	"github.com/hmdsefi/faultline/internal/runner/world/upgrade"
+	"github.com/hmdsefi/faultline/internal/runner/world"
+	"github.com/hmdsefi/faultline/internal/runner/world/services"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/services/postgres/internal/server"
 	"github.com/hmdsefi/faultline/services/postgres/internal/wire"
@@ -30,8 +30,8 @@ import (
 func (db *DB) open(name string, opt Options) (faultline.Service, error) {
 	mu.Lock()
 	defer mu.Unlock()
-	deployment := bridge.Parts(db.world).Upgrade
-	old, pending, err := opt.sources().InOldRelease(deployment)
+	upgrade := world.PartsOf(db.world).Services.Upgrade
+	old, pending, err := opt.sources().InOldRelease(upgrade)
 	if err != nil {
 		return faultline.Service{}, err
 	}
@@ -46,7 +46,7 @@ func (db *DB) open(name string, opt Options) (faultline.Service, error) {
 	}
 	h := &handler{world: db.world, opt: opt, server: srv, work: resetWork}
 	db.access.Server = h
-	deployment.AddMigration(func() *upgrade.Problem { return h.migrate(pending) })
+	upgrade.AddMigration(func() *services.Refusal { return h.migrate(pending) })
 	return faultline.Service{
 		Product: "PostgreSQL", Version: cluster.image.Version(),
 		NewHandler: func(n *faultline.Node) kernel.Handler { return h.on(n) },

@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
-	"github.com/hmdsefi/faultline/internal/previous"
 	"github.com/hmdsefi/faultline/internal/runner/logs"
 	"github.com/hmdsefi/faultline/internal/runner/origin"
 	"github.com/hmdsefi/faultline/internal/runner/stops"
@@ -33,8 +32,9 @@ type Config struct {
 	Display    logs.Display    // how the output of programs appears, unless the run is silent
 	Debugger   *stops.Session  // stops the run for faultline debug; may be nil
 
-	// From is the release with which the run begins. It is nil for the working tree.
-	From *previous.Release
+	// Release is the commit whose commands the setup starts. It is empty for the working tree. Only runs of the
+	// same release share a first start.
+	Release string
 
 	// Excused are fields whose differences a scenario passes over, because they belong to an accepted finding.
 	// They are named as in kernel.Breach.

@@ -6,6 +6,7 @@ import (
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/runner/choice"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/variant"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -100,7 +101,7 @@ func (s *Shrinker) withTimeBack(schedule *fault.Schedule) *fault.Schedule {
 func (s *Shrinker) firedFaults(schedule *fault.Schedule) []fault.Fault {
 	if slices.ContainsFunc(schedule.Faults, func(f fault.Fault) bool { return f.When != (fault.Trigger{}) }) {
 		if x := s.execute(schedule, RunOptions{Full: true}); x.System != nil {
-			return slices.DeleteFunc(x.System.Schedule().Faults, func(f fault.Fault) bool { return f.Outcome != fault.Fired })
+			return variant.Without(x.System.Schedule()).Faults
 		}
 	}
 	return slices.Clone(schedule.Faults)

@@ -6,21 +6,19 @@ import (
 	"strings"
 
 	"github.com/hmdsefi/faultline/internal/local"
+	"github.com/hmdsefi/faultline/internal/runner/world/services"
 )
 
 // Script is SQL that builds a part of the schema.
-type Script struct {
-	Source string // the file or the option that it comes from
-	SQL    string
-}
+type Script = services.Script
 
-// Sources are the options from which a schema comes. The public packages document them.
-type Sources struct {
-	Package    string // the name of that public package
-	Schema     string
-	Scripts    []string
-	Migrations string
-	HasMigrate bool
+// Sources are the options from which a schema comes.
+type Sources services.Sources
+
+// InOldRelease returns the sources of the release that a run begins with, and the migrations that its upgrade applies.
+func (o Sources) InOldRelease(u services.Upgrade) (_ Sources, pending []Script, _ error) {
+	old, pending, err := u.OldSchema(services.Sources(o))
+	return Sources(old), pending, err
 }
 
 // Read returns the scripts of Options.Schema, Options.Scripts and Options.Migrations, in order.
@@ -39,14 +37,14 @@ func (o Sources) Read() ([]Script, error) {
 func (o Sources) read() ([]Script, error) {
 	var list []Script
 	if o.Schema != "" {
-		list = append(list, Script{"Options.Schema", o.Schema})
+		list = append(list, Script{Source: "Options.Schema", SQL: o.Schema})
 	}
 	for _, path := range o.Scripts {
 		sql, err := os.ReadFile(path)
 		if err != nil {
 			return nil, fmt.Errorf("Options.Scripts: %w; name a file, relative to the test's package", err)
 		}
-		list = append(list, Script{path, strings.TrimPrefix(string(sql), "\ufeff")})
+		list = append(list, Script{Source: path, SQL: strings.TrimPrefix(string(sql), "\ufeff")})
 	}
 	if o.Migrations == "" {
 		return list, nil
@@ -56,7 +54,7 @@ func (o Sources) read() ([]Script, error) {
 		return nil, fmt.Errorf("Options.Migrations: %w; name a directory, relative to the test's package, or use Options.Migrate", err)
 	}
 	for _, m := range schema.Migrations {
-		list = append(list, Script{m.Path, m.SQL})
+		list = append(list, Script{Source: m.Path, SQL: m.SQL})
 	}
 	return list, nil
 }

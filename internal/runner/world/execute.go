@@ -74,7 +74,7 @@ func (e *execution) needsFirstStart() bool {
 
 // makeFirstStart fills r.First. It returns nil, or a run that has hung or has a wrong setup.
 func (r Recipe) makeFirstStart(deadline time.Time) (broken *Result) {
-	r.Config, r.isFirstStart = run.Config{Seed: startup.FirstSeed, Silent: true, From: r.From}, true
+	r.Config, r.isFirstStart = run.Config{Seed: startup.FirstSeed, Silent: true, Release: r.Release}, true
 	x := r.executeReseeded(deadline)
 	if x.TimeoutReason != "" || x.SetupErr != nil {
 		return x

@@ -59,11 +59,6 @@ func (e *execution) build() (ok bool) {
 		e.Sim.Fail(kernel.Failure{Kind: kind, Check: failure.SetupCheck, Message: message, Stack: string(debug.Stack())})
 	}()
 	e.recipe.Setup(&e.World)
-	if e.Sim.Err() == nil {
-		if err := e.Upgrade.EndSetup(); err != nil {
-			e.Sim.Misuse(err)
-		}
-	}
 	e.Machines.EndSetup()
 	e.Checks.EndSetup()
 	e.watchCalls()

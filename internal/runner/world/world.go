@@ -20,7 +20,6 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/world/services"
 	"github.com/hmdsefi/faultline/internal/runner/world/startup"
 	"github.com/hmdsefi/faultline/internal/runner/world/supervisor"
-	"github.com/hmdsefi/faultline/internal/runner/world/upgrade"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simdisk"
 	"github.com/hmdsefi/faultline/simgo"
@@ -74,7 +73,6 @@ type World struct {
 	Clients  *clients.Set
 	Checks   *checks.Set
 	Startup  *startup.Phase
-	Upgrade  *upgrade.Deployment
 	Debugger *stops.Session // nil except in faultline debug
 
 	Descriptions []string // of what the setup has drawn
@@ -207,7 +205,6 @@ func (e *execution) assemble(rt *simgo.Runtime, branches []kernel.Branch) {
 		Within:     opt.ReadyWithin,
 		ColdStarts: opt.ColdStarts,
 	})
-	e.Upgrade = upgrade.New(r.From, e.Startup)
 }
 
 // AddService adds a machine for the service that open starts.

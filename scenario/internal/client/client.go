@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/faultline"
-	"github.com/hmdsefi/faultline/internal/runner/world"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/scenario/internal/judge"
 	"github.com/hmdsefi/faultline/scenario/internal/model"
@@ -36,8 +35,8 @@ type Client struct {
 }
 
 // New returns the client of a run. The setup of that run then fills its scenario.
-func New(m *model.Model, parts *world.World) *Client {
-	return &Client{Scenario: new(script.Scenario), Model: m, System: &system.System{World: parts}}
+func New(m *model.Model, s *system.System) *Client {
+	return &Client{Scenario: new(script.Scenario), Model: m, System: s}
 }
 
 // Begin readies the client for its first request. Call it on the customer's node.

@@ -3,6 +3,7 @@
 //
 // The parts are packages beside this package. Each imports only parts above it:
 //
+//	deployment  the commands and schemas of an old release, and their replacement
 //	system      the simulated world, as the customer sees it
 //	script      the steps, reads, streams and fakes of a test
 //	breach      the failure that a broken promise becomes

@@ -15,6 +15,7 @@ import (
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
 	"github.com/hmdsefi/faultline/internal/cputime"
+	"github.com/hmdsefi/faultline/internal/previous"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/search"
@@ -207,8 +208,9 @@ func (r *runner) run(c run.Config) *run.Result {
 		r.player = nil
 		return &run.Result{SetupErr: err}
 	}
-	if r.upgrade = u; u != nil {
-		c.From = u.From.Release
+	r.upgrade = u
+	if from := r.oldRelease(); from != nil {
+		c.Release = from.Commit
 	}
 	if !r.opt.NoCryptoSeed { // a reference run may have drawn from it
 		draws.Reseed(c.Seed)
@@ -221,6 +223,17 @@ func (r *runner) run(c run.Config) *run.Result {
 		x.System.Evidence.Exchanges = func() []artifact.Exchange { return findings.Exchanges(p.Exchanges()) }
 	}
 	return x
+}
+
+// oldRelease returns the release with which the current run begins, or nil for the working tree.
+func (r *runner) oldRelease() *previous.Release {
+	switch {
+	case r.upgrade != nil:
+		return r.upgrade.From.Release
+	case r.variation != nil:
+		return r.variation.From
+	}
+	return nil
 }
 
 // RunReference implements [reference.Simulator].
@@ -250,7 +263,7 @@ func (r *runner) noteDataRace(f *kernel.Failure) (goesOn bool) {
 // build fills the world of one run.
 func (r *runner) build(w *faultline.World, parts *world.World) {
 	m := r.model
-	c := &play.Player{Client: client.New(m, parts)}
+	c := &play.Player{Client: client.New(m, system.New(parts, r.oldRelease()))}
 	act := r.prepare(c)
 	r.setup(w, c.Scenario)
 	if err := cmp.Or(c.Finish(), m.Adopt(c.Scenario)); err != nil {
@@ -293,6 +306,11 @@ func (r *runner) build(w *faultline.World, parts *world.World) {
 	parts.Startup.AfterCrash = c.System.ProbeSessions
 	parts.IsBusy = func() bool { return !r.isDone }
 	r.player = c
+	if parts.Sim.Err() == nil {
+		if err := c.System.Upgrade.EndSetup(); err != nil {
+			parts.Sim.Misuse(err)
+		}
+	}
 }
 
 // prepare sets the phases of the current run, and returns what its client does.

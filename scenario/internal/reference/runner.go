@@ -45,7 +45,6 @@ func (r *Runner) Observe(v Variation, play func(*client.Client)) *run.Result {
 		return r.Broken
 	}
 	c := run.Config{Seed: v.seed(), Replay: &fault.Schedule{Seed: v.seed(), Choices: v.Stalls}, Silent: true, ListsVisits: v.Surveys}
-	c.From = v.From
 	if v.IsShifted || v.IsCold {
 		c.Replay.Choices = []kernel.Choice{ColdStart}
 	}

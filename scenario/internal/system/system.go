@@ -6,11 +6,13 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/previous"
 	"github.com/hmdsefi/faultline/internal/runner/choice"
 	"github.com/hmdsefi/faultline/internal/runner/world"
 	"github.com/hmdsefi/faultline/internal/runner/world/machines"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/kernel/fact"
+	"github.com/hmdsefi/faultline/scenario/internal/deployment"
 	"github.com/hmdsefi/faultline/scenario/internal/judge"
 	"github.com/hmdsefi/faultline/simgo"
 )
@@ -24,6 +26,8 @@ const Moment = 100 * time.Millisecond
 // System is the simulated world, as the customer's node observes and controls it.
 type System struct {
 	*world.World
+	Upgrade *deployment.Deployment
+
 	began      time.Duration // when the client began
 	firstBoots []int         // at that time
 
@@ -42,6 +46,14 @@ type System struct {
 	CountsGoroutines  bool          // see System.Held
 	hasRestarted      bool          // cleanly
 	HasInterruptedJob bool          // by that restart
+}
+
+// New returns the system of a run, before its setup. from is the release with which it begins, or nil for the
+// working tree.
+func New(parts *world.World, from *previous.Release) *System {
+	s := &System{World: parts, Upgrade: deployment.New(from, parts.Startup)}
+	parts.Services.Upgrade = s.Upgrade
+	return s
 }
 
 // InSimulator calls f where it can use the world and the model, and where no seed holds it up.
@@ -279,7 +291,7 @@ func (s *System) ExitsOf(nodes []string) (exits []judge.Exit) {
 	InSimulator(func() {
 		for _, e := range s.Programs.Exits() {
 			if slices.Contains(nodes, e.Node) {
-				exits = append(exits, judge.Exit{Node: e.Node, Place: e.At, Trouble: (*judge.Trouble)(s.Upgrade.LastExitOf(e.Node))})
+				exits = append(exits, judge.Exit{Node: e.Node, Place: e.At, Trouble: s.Upgrade.LastExitOf(e.Node)})
 			}
 		}
 	})

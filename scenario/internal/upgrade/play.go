@@ -188,9 +188,9 @@ func (u *upgrader) start(upgrades bool) {
 		endExits()
 		s.Backoff.HasServed = true
 		if !isReady {
-			u.record.Outage = (*judge.Trouble)(s.Upgrade.Problem(u.record.WasInterrupted))
+			u.record.Outage = s.Upgrade.Problem(u.record.WasInterrupted)
 		}
-		u.record.Exit = cmp.Or(u.record.Exit, (*judge.Trouble)(s.Upgrade.FirstExit()))
+		u.record.Exit = cmp.Or(u.record.Exit, s.Upgrade.FirstExit())
 		u.record.Replicas = s.Upgrade.Servers()
 		s.Upgrade.TakeFailedStatement()
 	})
@@ -310,5 +310,5 @@ func (u *upgrader) readAtEnd() {
 }
 
 func (u *upgrader) noteTrouble(of int) {
-	system.InSimulator(func() { u.record.Troubles[of] = (*judge.Trouble)(u.System.Upgrade.TakeFailedStatement()) })
+	system.InSimulator(func() { u.record.Troubles[of] = u.System.Upgrade.TakeFailedStatement() })
 }

@@ -35,6 +35,8 @@ type Service struct {
 
 // Set holds the services of a run.
 type Set struct {
+	Upgrade Upgrade // never nil
+
 	sim      *kernel.Sim
 	activity *atomic.Pointer[string]
 	outside  outside
@@ -43,7 +45,7 @@ type Set struct {
 
 // New returns a set without services. activity tells the watchdog what the run is doing.
 func New(sim *kernel.Sim, activity *atomic.Pointer[string]) *Set {
-	return &Set{sim: sim, activity: activity}
+	return &Set{Upgrade: noUpgrade{}, sim: sim, activity: activity}
 }
 
 // Begin lets services work outside the simulation, until end closes them. Both are called outside the simulation.

@@ -1,6 +1,6 @@
-// Package upgrade lets a run begin with an old release of the whole deployment, and replaces that release by the
-// working tree.
-package upgrade
+// Package deployment lets a run begin with an old release of the commands and the schemas, and replaces that release by
+// the working tree. It also says why a process does not start.
+package deployment
 
 import (
 	"cmp"
@@ -12,10 +12,12 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/world/image"
 	"github.com/hmdsefi/faultline/internal/runner/world/machines"
 	"github.com/hmdsefi/faultline/internal/runner/world/programs"
+	"github.com/hmdsefi/faultline/internal/runner/world/services"
 	"github.com/hmdsefi/faultline/internal/runner/world/startup"
+	"github.com/hmdsefi/faultline/scenario/internal/judge"
 )
 
-// Deployment is the part of a system that changes from release to release.
+// Deployment is the part of a system that changes from release to release. It implements [services.Upgrade].
 type Deployment struct {
 	From      *previous.Release // nil if the run begins with the working tree
 	Replaced  []string          // the names of the commands that the upgrade stops and starts
@@ -24,11 +26,11 @@ type Deployment struct {
 
 	startup    *startup.Phase
 	next       map[*programs.Command]programs.Form
-	migrations []func() *Problem
+	migrations []func() *services.Refusal
 	commands   []*programs.Command // are being replaced
 	stopped    []*machines.Machine // belong to those commands; the other machines keep running
 	witnesses  []*witness          // follow all machines of those commands
-	problem    *Problem            // of a migration
+	problem    *judge.Trouble      // of a migration
 }
 
 // New returns the deployment of a run. from may be nil.
@@ -36,26 +38,25 @@ func New(from *previous.Release, phase *startup.Phase) *Deployment {
 	return &Deployment{From: from, startup: phase, next: map[*programs.Command]programs.Form{}}
 }
 
-// Note adds to the notes.
-func (d *Deployment) Note(format string, args ...any) {
+// note adds to the notes.
+func (d *Deployment) note(format string, args ...any) {
 	if text := fmt.Sprintf(format, args...); !slices.Contains(d.Notes, text) {
 		d.Notes = append(d.Notes, text)
 	}
 }
 
-// OldPath returns where the old release has a file or a directory that the test names. What the release lacks may
+// oldPath returns where the old release has a file or a directory that the test names. What the release lacks may
 // belong to the test, so it comes from the working tree.
-func (d *Deployment) OldPath(path string) (string, error) {
+func (d *Deployment) oldPath(path string) (string, error) {
 	old, err := d.From.Locate(path)
 	if _, isOwn := d.From.Within(path); old == "" && isOwn {
-		d.Note("%s lacks %s, and gets it from the working tree", d.From.Name, path)
+		d.note("%s lacks %s, and gets it from the working tree", d.From.Name, path)
 	}
 	return cmp.Or(old, path), err
 }
 
-// AddMigration adds a function that upgrades a service while the commands are down. It is called in an event, and
-// returns nil if it succeeds.
-func (d *Deployment) AddMigration(migrate func() *Problem) {
+// AddMigration implements [services.Upgrade].
+func (d *Deployment) AddMigration(migrate func() *services.Refusal) {
 	d.migrations = append(d.migrations, migrate)
 }
 
@@ -74,10 +75,10 @@ func (d *Deployment) EndSetup() error {
 		case isSame && !slices.Contains(d.startup.Programs.Jobs(), c.Machines[0]):
 			continue
 		case c.Machines[0].IsKeptUp:
-			d.Note("%s never restarts, so it always runs the working tree", c.Name)
+			d.note("%s never restarts, so it always runs the working tree", c.Name)
 			continue
 		case old.Package == "":
-			d.Note("%s lacks the command %s, which starts only at the upgrade", d.From.Name, c.Name)
+			d.note("%s lacks the command %s, which starts only at the upgrade", d.From.Name, c.Name)
 		default:
 			hasOldCommand = hasOldCommand || !isSame
 		}
@@ -110,7 +111,7 @@ func (d *Deployment) oldForm(c *programs.Command) (programs.Form, error) {
 		if layer.From == "" {
 			continue
 		}
-		from, err := d.OldPath(layer.From)
+		from, err := d.oldPath(layer.From)
 		if err != nil {
 			return old, err
 		}
@@ -152,7 +153,8 @@ func (d *Deployment) Start(upgrades bool) bool {
 	}
 	if upgrades {
 		for _, migrate := range d.migrations {
-			if d.problem = migrate(); d.problem != nil {
+			if r := migrate(); r != nil {
+				d.problem = &judge.Trouble{Node: r.Node, Error: r.Error, Statement: r.Statement, Refusal: r.Error}
 				return false
 			}
 		}

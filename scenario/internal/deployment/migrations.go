@@ -1,4 +1,4 @@
-package sqlnode
+package deployment
 
 import (
 	"errors"
@@ -8,6 +8,9 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/hmdsefi/faultline/internal/runner/sqlnode"
+	"github.com/hmdsefi/faultline/internal/runner/world/services"
 )
 
 var (
@@ -21,14 +24,14 @@ var (
 
 // migration is a file of Options.Migrations.
 type migration struct {
-	Script
+	services.Script
 	name    string   // is the path within the directory
 	version []uint64 // is nil if only the name identifies the file
 	title   string   // follows the version; may be empty
 }
 
 func readMigrations(dir string) (all []migration, _ error) {
-	scripts, err := Sources{Migrations: dir}.Read()
+	scripts, err := sqlnode.Sources{Migrations: dir}.Read()
 	for _, s := range scripts {
 		m := migration{Script: s}
 		m.name, _ = filepath.Rel(dir, s.Source) // The file is below that directory.
@@ -102,7 +105,7 @@ func (m migration) squashes(applied, all []migration) bool {
 // migrationChanges says how a directory of migrations has changed since an old release.
 type migrationChanges struct {
 	// pending has the new files, even those with a conflict, so that the rest of the upgrade is tested.
-	pending   []Script
+	pending   []services.Script
 	edited    []string // has the paths of applied files whose text has changed
 	conflicts []string
 }

@@ -1,4 +1,4 @@
-package upgrade
+package deployment
 
 import (
 	"bytes"
@@ -8,24 +8,16 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/world/machines"
 	"github.com/hmdsefi/faultline/internal/runner/world/programs"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/scenario/internal/judge"
 	"github.com/hmdsefi/faultline/simgo"
 )
-
-// Problem says why a node does not start.
-type Problem struct {
-	Node      string
-	Error     string
-	Output    string // the last thing that its process has printed, unless that is the error
-	Statement string // the last that has failed; may be empty
-	Refusal   string // the error of that statement
-}
 
 // witness follows the processes of a machine. What it sees does not depend on the level of the trace.
 type witness struct {
 	machine *machines.Machine
-	current Problem // without an error
-	output  []byte  // of the current process, since its last failed statement
-	exits   []Problem
+	current judge.Trouble // without an error
+	output  []byte        // of the current process, since its last failed statement
+	exits   []judge.Trouble
 }
 
 // keptOutput is how many bytes a witness searches for the error of a statement.
@@ -105,13 +97,13 @@ func (w *witness) hear(b []byte) {
 func (w *witness) NodeChanged(_ *kernel.Node, c kernel.Change) {
 	if c == kernel.Killed || c == kernel.PowerLost {
 		w.exits = append(w.exits, w.problem())
-		w.current, w.output = Problem{}, nil
+		w.current, w.output = judge.Trouble{}, nil
 	}
 }
 
 // problem describes the current process. A failed statement is its error only if the process has printed that
 // error, because programs expect some statements to fail.
-func (w *witness) problem() Problem {
+func (w *witness) problem() judge.Trouble {
 	p := w.current
 	p.Node = w.machine.Name()
 	unescaped := strings.NewReplacer(`\`, "").Replace // structured logs escape quotes
@@ -138,7 +130,7 @@ func (d *Deployment) IsUp() bool {
 
 // Problem returns why the deployment has not become ready. Without a fault, the first exit has the cause, and
 // later exits may only say that a migration has failed before. After a fault, the first exit is its victim.
-func (d *Deployment) Problem(hadFault bool) *Problem {
+func (d *Deployment) Problem(hadFault bool) *judge.Trouble {
 	m, why := d.startup.Straggler(d.machines())
 	switch {
 	case d.problem != nil:
@@ -146,9 +138,9 @@ func (d *Deployment) Problem(hadFault bool) *Problem {
 	case m == nil && why == nil && d.Exits() > 0: // it is up between two exits
 		m = slices.MaxFunc(d.witnesses, func(a, b *witness) int { return len(a.exits) - len(b.exits) }).machine
 	case m == nil && why == nil:
-		return &Problem{Node: "the system", Error: "its nodes are still starting; raise Options.ReadyWithin"}
+		return &judge.Trouble{Node: "the system", Error: "its nodes are still starting; raise Options.ReadyWithin"}
 	case m == nil:
-		return &Problem{Node: "the system", Error: why.Error()}
+		return &judge.Trouble{Node: "the system", Error: why.Error()}
 	}
 	w := d.witnessOf(m.Name())
 	p := w.problem()
@@ -169,7 +161,7 @@ func (d *Deployment) Problem(hadFault bool) *Problem {
 }
 
 // FirstExit describes the first process that has ended since the start, or returns nil.
-func (d *Deployment) FirstExit() *Problem {
+func (d *Deployment) FirstExit() *judge.Trouble {
 	for _, w := range d.witnesses {
 		if len(w.exits) > 0 {
 			return &w.exits[0]
@@ -179,7 +171,7 @@ func (d *Deployment) FirstExit() *Problem {
 }
 
 // LastExitOf describes the last process of a node that has ended since the start, or returns nil.
-func (d *Deployment) LastExitOf(node string) *Problem {
+func (d *Deployment) LastExitOf(node string) *judge.Trouble {
 	if exits := d.witnessOf(node).exits; len(exits) > 0 {
 		return &exits[len(exits)-1]
 	}
@@ -187,7 +179,7 @@ func (d *Deployment) LastExitOf(node string) *Problem {
 }
 
 // TakeFailedStatement returns the last statement that has failed since the previous call, or nil.
-func (d *Deployment) TakeFailedStatement() (failed *Problem) {
+func (d *Deployment) TakeFailedStatement() (failed *judge.Trouble) {
 	for _, w := range d.witnesses {
 		if w.current.Refusal != "" {
 			failed = new(w.problem())

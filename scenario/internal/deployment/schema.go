@@ -1,16 +1,16 @@
-package sqlnode
+package deployment
 
 import (
 	"errors"
 	"fmt"
 	"path/filepath"
 
-	"github.com/hmdsefi/faultline/internal/runner/world/upgrade"
+	"github.com/hmdsefi/faultline/internal/runner/sqlnode"
+	"github.com/hmdsefi/faultline/internal/runner/world/services"
 )
 
-// InOldRelease returns the sources with the files of the release that a run begins with. pending are the migrations
-// that the upgrade applies.
-func (o Sources) InOldRelease(d *upgrade.Deployment) (old Sources, pending []Script, err error) {
+// OldSchema implements [services.Upgrade].
+func (d *Deployment) OldSchema(o services.Sources) (old services.Sources, pending []services.Script, err error) {
 	if d.From == nil {
 		return o, nil, nil
 	}
@@ -19,10 +19,10 @@ func (o Sources) InOldRelease(d *upgrade.Deployment) (old Sources, pending []Scr
 			"use Options.Migrations, or migrate in a command with Job")
 	}
 	if o.Schema != "" {
-		d.Note("both releases get the same %s.Options.Schema", o.Package)
+		d.note("both releases get the same %s.Options.Schema", o.Package)
 	}
 	old = o
-	if old.Scripts, pending, err = oldScripts(d, o.Scripts); err != nil || o.Migrations == "" {
+	if old.Scripts, pending, err = d.oldScripts(o.Scripts); err != nil || o.Migrations == "" {
 		return old, pending, err
 	}
 	if old.Migrations, err = d.From.Locate(o.Migrations); err != nil {
@@ -33,43 +33,43 @@ func (o Sources) InOldRelease(d *upgrade.Deployment) (old Sources, pending []Scr
 	}
 	changes, err := migrationsBetween(old.Migrations, o.Migrations)
 	for _, path := range changes.edited {
-		noteEdit(d, path)
+		d.noteEdit(path)
 	}
 	d.Conflicts = append(d.Conflicts, changes.conflicts...)
 	if len(changes.pending) > 0 {
-		d.Note("no fault strikes the files of Options.Migrations; to test your tool's recovery, run it with Command.Job")
+		d.note("no fault strikes the files of Options.Migrations; to test your tool's recovery, run it with Command.Job")
 	}
 	return old, append(pending, changes.pending...), err
 }
 
 // oldScripts returns the files of Options.Scripts for the old release. A new script beside an old script is a
 // migration, so it is pending. Other new scripts belong to the test.
-func oldScripts(d *upgrade.Deployment, paths []string) (old []string, pending []Script, _ error) {
+func (d *Deployment) oldScripts(paths []string) (old []string, pending []services.Script, _ error) {
 	hasOldScript := map[string]bool{} // by directory
 	for _, path := range paths {
-		if found, _ := d.From.Locate(path); found != "" { // OldPath has the same error
+		if found, _ := d.From.Locate(path); found != "" { // oldPath has the same error
 			hasOldScript[filepath.Dir(path)] = true
 		} else if hasOldScript[filepath.Dir(path)] {
-			added, err := Sources{Scripts: []string{path}}.Read()
+			added, err := sqlnode.Sources{Scripts: []string{path}}.Read()
 			if err != nil {
 				return nil, nil, err
 			}
-			d.Note("%s lacks %s, which runs at the upgrade", d.From.Name, path)
+			d.note("%s lacks %s, which runs at the upgrade", d.From.Name, path)
 			pending = append(pending, added...)
 			continue
 		}
-		oldPath, err := d.OldPath(path)
+		oldPath, err := d.oldPath(path)
 		if err != nil {
 			return nil, nil, err
 		}
-		if both, err := (Sources{Scripts: []string{oldPath, path}}).Read(); err == nil && both[0].SQL != both[1].SQL {
-			noteEdit(d, path)
+		if both, err := (sqlnode.Sources{Scripts: []string{oldPath, path}}).Read(); err == nil && both[0].SQL != both[1].SQL {
+			d.noteEdit(path)
 		}
 		old = append(old, oldPath)
 	}
 	return old, pending, nil
 }
 
-func noteEdit(d *upgrade.Deployment, path string) {
-	d.Note("%s has changed since %s, and the upgrade does not apply it again", path, d.From.Name)
+func (d *Deployment) noteEdit(path string) {
+	d.note("%s has changed since %s, and the upgrade does not apply it again", path, d.From.Name)
 }

@@ -1,4 +1,4 @@
-package sqlnode
+package deployment
 
 import (
 	"fmt"
