@@ -6,22 +6,46 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 )
 
-// RepeatFailedCall makes the first call that a fault has broken fail once more, the next time that
-// its site is reached. That also works in the quiet phase, and the schedule does not record it.
-// RepeatFailedCall serves package scenario, and may change in any release.
+// RepeatFailedCall is [Injector.FailCallAgain] for one call.
+//
+// Deprecated: Use [Injector.FailCallAgain].
 func (in *Injector) RepeatFailedCall() (disarm func()) {
+	stop := in.FailCallAgain(false)
+	return func() { stop() }
+}
+
+// FailCallAgain makes the first call that a fault has broken fail once more, the next time that its site is reached.
+// With outright, every call at that site fails, and gets no part of an answer. disarm reports whether a call has failed.
+//
+// That also works in the quiet phase, and the schedule does not record it.
+// FailCallAgain serves package scenario, and may change in any release.
+func (in *Injector) FailCallAgain(outright bool) (disarm func() (hasFailed bool)) {
 	i := slices.IndexFunc(in.planned, func(p *planned) bool {
 		return p.began && p.call != nil && p.Kind.actsOnCall() && p.Kind != HoldCall
 	})
 	if i < 0 {
-		return func() {}
+		return func() bool { return false }
 	}
 	original := in.planned[i]
-	p := in.newPlanned(original.Fault)
-	return in.sys.Sim.OnCall(func(site kernel.Site) {
-		if !p.fired && site.Node == original.hit[0] && site.Op == original.place.Op && p.waitsFor(&site) {
-			p.call, p.place = site.Call, placeOf(site)
-			in.fire(p, site.Node)
+	f := original.Fault
+	if outright && f.Kind == CutAnswer {
+		f.Kind, f.Count = LoseAnswer, 0
+		if original.place.Op == kernel.OpHTTP {
+			f.Kind = TryLater
+		}
+	}
+	p, hasFailed := in.newPlanned(f), false
+	stop := in.sys.Sim.OnCall(func(site kernel.Site) {
+		if p.fired || site.Node != original.hit[0] || site.Op != original.place.Op || !p.waitsFor(&site) {
+			return
+		}
+		p.call, p.place, hasFailed = site.Call, placeOf(site), true
+		if in.fire(p, site.Node); outright {
+			p = in.newPlanned(f)
 		}
 	})
+	return func() bool {
+		stop()
+		return hasFailed
+	}
 }

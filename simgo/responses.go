@@ -27,6 +27,9 @@ func (p *Pools) onResponse(ctx any, status int, holdsConnection bool) (isRelease
 	for _, c := range p.callers {
 		if c.goroutine == runningGoroutine() || request.Value(c) != nil {
 			c.status, c.hasStatus, c.HasResponse = status, true, c.HasResponse || status != 0
+			if status != 0 {
+				c.LastResponse = p.runtime.sim.Now()
+			}
 		}
 	}
 	if !holdsConnection {
@@ -55,6 +58,8 @@ type HTTPCaller struct {
 	Context context.Context
 	// HasResponse says that some request has got a response.
 	HasResponse bool
+	// LastResponse is when the latest of those responses has arrived.
+	LastResponse kernel.Time
 
 	pools     *Pools
 	goroutine goroutineKey

@@ -14,13 +14,22 @@ import (
 // TerminationHandler returns the line at which the program of a node has asked for SIGTERM.
 // ok is false if the program does not handle that signal.
 func (r *Runtime) TerminationHandler(n *kernel.Node) (line kernel.Frame, ok bool) {
+	return r.handlerOf(n, sigTERM)
+}
+
+// InterruptHandler is like [Runtime.TerminationHandler], but for SIGINT.
+func (r *Runtime) InterruptHandler(n *kernel.Node) (line kernel.Frame, ok bool) {
+	return r.handlerOf(n, sigINT)
+}
+
+func (r *Runtime) handlerOf(n *kernel.Node, signal syscall.Signal) (line kernel.Frame, ok bool) {
 	i := slices.IndexFunc(r.live, func(p *Process) bool { return p.node == n })
 	if i < 0 {
 		return line, false
 	}
 	var own, others []kernel.Frame
 	for _, l := range r.live[i].signals.listeners {
-		if l.wants&setOf(syscall.Signal(sigTERM)) != 0 {
+		if l.wants&setOf(signal) != 0 {
 			stack := slices.DeleteFunc(l.stack[:], func(pc uintptr) bool { return pc == 0 })
 			own = append(own, linesOf(stack, 1, isUsersFrame)...)
 			others = append(others, linesOf(stack, 1, UnderTest)...)

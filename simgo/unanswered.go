@@ -15,6 +15,8 @@ type RequestWait struct {
 	Summary string // such as "it waits at store.go:88 for a lock that was taken at store.go:61"
 	Cause   string // the line that has taken that lock, or else the function and the line that wait
 	ForPool bool   // it waits for a connection of database/sql or pgxpool
+
+	ForMutex bool // it waits for a sync.Mutex or a sync.RWMutex
 }
 
 // RequestWaiting finds the goroutine that has got stuck with a request. sent is when the node named client has sent the
@@ -44,7 +46,9 @@ func (r *Runtime) RequestWaiting(sent kernel.Time, client string) (wait RequestW
 	g := slices.MinFunc(suspects, func(a, b Goroutine) int {
 		return cmp.Or(distance(a)-distance(b), a.rank()-b.rank(), cmp.Compare(a.Since, b.Since))
 	})
-	return waitOf(g, all), true
+	wait = waitOf(g, all)
+	wait.ForMutex = g.waitsForResource() && !g.waitsForPool()
+	return wait, true
 }
 
 // BlockedSends returns the function and the line of each goroutine that waits to send on a channel. The longest

@@ -25,6 +25,7 @@ var certainDamage = map[judge.Promise]finding.Damage{
 	judge.IsIsolated:         finding.DirtyRead,
 	judge.AreIndependent:     finding.WrongResponse,
 	judge.GetSerialResponses: finding.WrongResponse,
+	judge.IsComplete:         finding.WrongResponse,
 	judge.IsRefused:          finding.WrongResponse,
 	judge.SucceedsOnce:       finding.Duplicate,
 }

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"context"
 	"time"
 
 	"github.com/hmdsefi/faultline/faultline"
@@ -28,6 +29,8 @@ type Client struct {
 	firing       *firing                            // nil unless a job is nearly due
 	Stopped      *StoppedServer                     // nil until a signal has raced
 	pending      int                                // how many steps wait for their responses
+	calls        int                                // how many steps and reads do so
+	interrupts   context.Context                    // ends the next request; may be nil
 	LastSent     int                                // the index of a step
 	hasRead      bool
 	HasGivenUp   bool          // some request has got no response, or a server failure
@@ -75,6 +78,9 @@ func (c *Client) SendFrom(s script.Session, step, replica int) *script.Answer {
 		got.Class, got.Problem = script.SignedOut, script.StatusText(got.Status)
 	}
 	got.Keep(c.Steps[step].Saves)
+	if c.System.Revision() >= model.StrictRevision {
+		got.Demand(c.Model.Steps[step].Marks)
+	}
 	got.IsAsListed = c.Model.Spec.Steps[step].EndsAsListed(&got.Answer)
 	if got.OK() {
 		op.OK(nil)
@@ -102,7 +108,9 @@ func (c *Client) PauseAfter(step int) { time.Sleep(c.Model.Steps[step].Pause) }
 func (c *Client) Call(a *script.Action, s script.Session, replica int) *script.Answer {
 	c.Subscribers.PassOnSession(s)
 	sent := c.System.Now()
-	got := a.CallWith(c.performerOf(a), s, max(replica, a.Replica), max(c.Timeout, c.Model.Timeout()))
+	c.calls++
+	defer func() { c.calls-- }()
+	got := a.CallWith(c.interruptible(c.performerOf(a)), s, max(replica, a.Replica), max(c.Timeout, c.Model.Timeout()))
 	c.HasGivenUp = c.HasGivenUp || !got.IsServed()
 	if got.Reason == judge.TimedOut {
 		if wait, ok := c.System.RequestWaitingSince(sent); ok {
@@ -203,6 +211,9 @@ func (c *Client) stateOf(read *script.Action, got *script.Answer) state.Answer {
 		s.IsOutage = !got.IsDeclined()
 	case read.Stream != nil:
 		s = state.Events(got.Request, got.Events, got.Delivery)
+		if got.HasEnded {
+			s = s.WithEnd()
+		}
 		s.Skipped = s.Skipped || got.Delivery == 0
 	case read.Fake != nil:
 		s.Value = read.Fake.ByRoute(got.Body, c.Model.Routes, c.Model.Spec.AtLeastOnce)

@@ -31,6 +31,9 @@ func (c *Client) Approach(wait judge.Move) {
 	c.firing = &firing{approached: c.System.Now(), due: c.System.Now() + lead, timers: c.System.Timers()}
 }
 
+// ForgetFiring gives up the job that the client has approached, because a restart has replaced its timer.
+func (c *Client) ForgetFiring() { c.firing = nil }
+
 // AwaitTimer waits until a job has come back to its timer, and returns when that is due.
 func (c *Client) AwaitTimer(j model.Job) (left time.Duration, isPending bool) {
 	c.System.Poll(system.ForAsLongAs(c.Model.Settle), func() bool {

@@ -40,7 +40,7 @@ func kindsOf(p *plan.Planner, u *upgrade.Runner) []*kind {
 		overlapKinds(p),
 		streamKinds(p),
 		readKinds(p),
-		loadKinds(),
+		loadKinds(p),
 		jobKinds(p),
 		startKinds(p, u),
 	)
@@ -50,6 +50,12 @@ func kindsOf(p *plan.Planner, u *upgrade.Runner) []*kind {
 func serialKinds() []*kind {
 	return []*kind{
 		{disturb: play.SendInOrder},
+		{
+			Kind:    trial.Kind{EndsInAnyState: true},
+			trials:  plan.FailedReferences,
+			runs:    trial.OneRun,
+			disturb: play.RepeatFailedReference,
+		},
 		{
 			Kind:    trial.Kind{EndsInAnyState: true},
 			trials:  plan.FailedWatches,
@@ -185,7 +191,7 @@ func readKinds(p *plan.Planner) []*kind {
 }
 
 // loadKinds send one request many times.
-func loadKinds() []*kind {
+func loadKinds(p *plan.Planner) []*kind {
 	return []*kind{
 		{
 			Kind: trial.Kind{
@@ -213,6 +219,15 @@ func loadKinds() []*kind {
 			trials:  plan.Bursts,
 			runs:    plan.BurstSizes,
 			disturb: play.SendBurst,
+		},
+		{
+			Kind: trial.Kind{
+				Singular: "series of failed calls", Plural: "series of failed calls",
+				EndsInAnyState: true, WatchesCalls: true, FirstTurn: trial.TurnOfPairs,
+			},
+			trials:  plan.FailingRequests,
+			runs:    p.FailedCalls,
+			disturb: play.RepeatFailedCall,
 		},
 	}
 }
@@ -246,6 +261,16 @@ func jobKinds(p *plan.Planner) []*kind {
 			trials:  plan.IdleService,
 			runs:    trial.OneRun,
 			disturb: play.Idle,
+		},
+		{
+			Kind: trial.Kind{
+				Singular: "restart after a job", Plural: "restarts after jobs",
+				EndsInAnyState: true, FirstTurn: trial.TurnOfPairs,
+			},
+			trials:  plan.RestartsAfterJobs,
+			runs:    trial.OneRun,
+			disturb: play.RestartAfterJob,
+			place:   p.PlaceFiring,
 		},
 	}
 }

@@ -20,7 +20,9 @@ func (j *judge) blameState(at *Op) *Failure {
 	hadOnlyRestart := all.has(RoleRestart) && !first(all, (*Op).isCheckpoint).Reading.HadFault
 	isAfterRestart := ops.has(RoleRestart) || at.Reading.IsFinal && hadOnlyRestart
 	last := first(ops, (*Op).isLastTry)
-	switch {
+	switch signal := first(ops, (*Op).stopsJob); {
+	case signal != nil:
+		return j.leftByStoppedJob(signal, at)
 	case isAfterRestart && race.has(RoleStep):
 		return j.lostAtRestart(at)
 	case !isAfterRestart && last == nil && j.subscriberBefore(at) != nil:

@@ -12,7 +12,7 @@ func Check(s *Spec, h *History) Verdict {
 	j := newJudge(s, h)
 	for _, rule := range []func() *Failure{j.everythingEnds, j.resourcesComeBack, j.isLinearizable} {
 		if f := rule(); f != nil {
-			return j.conclude(j.unlessFileErrorExcuses(f))
+			return j.conclude(j.unlessFileErrorExcuses(j.withHangUp(f)))
 		}
 	}
 	return j.conclude(nil)
@@ -48,8 +48,8 @@ func DiffersOnlyIn(s *Spec, h *History, fields []state.Field) Verdict {
 // isLinearizable is rule 1: some serial run explains all that the client has seen.
 func (j *judge) isLinearizable() *Failure {
 	for _, clause := range []func() *Failure{
-		j.marksHold, j.readsAreExplained, j.statesAreExplained, j.responsesAreExplained,
-		j.restartKeepsGeneratedValues, j.cachesAreFresh,
+		j.marksHold, j.rivalOutlivesHangUp, j.readsAreExplained, j.readsAreWhole, j.statesAreExplained,
+		j.responsesAreExplained, j.restartKeepsGeneratedValues, j.restartKeepsWhatJobsRewrite, j.cachesAreFresh,
 	} {
 		if f := clause(); f != nil || j.verdict.IsEndUnknown || !j.verdict.Passes() {
 			return f
@@ -72,7 +72,7 @@ func (j *judge) statesAreExplained() *Failure {
 		j.verdict.IsEndUnknown = true
 		return nil
 	}
-	return j.blameState(e.unexplained)
+	return j.blameOrderOrState(e.unexplained)
 }
 
 // explainOtherView judges the state of [Op.IsOtherView].

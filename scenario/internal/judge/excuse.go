@@ -29,6 +29,9 @@ func (j *judge) unlessFileErrorExcuses(f *Failure) *Failure {
 // excusesState reports whether a correct service can show a state that no serial run explains.
 func (j *judge) excusesState(at *Op) bool {
 	ops := j.history.leadingUpTo(at)
+	if slices.ContainsFunc(ops, (*Op).stopsJob) {
+		return j.excusesStoppedJob(at)
+	}
 	if job := first(ops.with(RoleJob), (*Op).isStruck); job != nil {
 		return j.excusesStruckJob(job, at)
 	}
@@ -74,7 +77,7 @@ func (j *judge) excusesStruckJob(job, at *Op) bool {
 func (j *judge) remarkOnState(at checkpoint) {
 	j.remarkOnEvents(at)
 	j.remarkOnEarlyJob(at.Reading, j.reference(at.run.Sequence, Quick))
-	if slices.ContainsFunc(at.run.Sequence, func(m Move) bool { return m.Role == RoleRestart }) {
+	if slices.ContainsFunc(at.run.Sequence, func(m Move) bool { return m.Role == RoleRestart && m.After > 0 }) {
 		j.tolerate(cleansUpAtStart)
 	}
 	if at.depth == Thorough {

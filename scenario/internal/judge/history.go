@@ -43,6 +43,9 @@ type History struct {
 
 	// Held has the step that a race has held up, or both steps.
 	Held []int
+	// HasLeader says that one step of the race was complete before the other step began. Leader is the side of that step.
+	HasLeader bool
+	Leader    int
 	// HasDeadlocked says that a database has aborted a transaction because of a deadlock.
 	HasDeadlocked bool
 	// HasFileError says that a file operation has failed, and that the test has not asked for that.
@@ -64,6 +67,8 @@ type Op struct {
 	// IsStruck says that a fault was aimed at the operation, so it may fail in any way.
 	// For a probe, it says that a tolerated state may make the service unavailable for that step.
 	IsStruck bool
+	// HasHungUp says that the caller has left a race, while the other side was waiting.
+	HasHungUp bool
 	// FirstTry is the failed step that this step retries. It may be nil.
 	FirstTry *Op
 	// IsLastTry says that the faults are over, and that the client has stopped trying.
@@ -75,6 +80,8 @@ type Op struct {
 
 	// Reading is what a read or all reads have shown.
 	Reading *Reading
+	// Control is what a struck read has shown while the failed call failed outright. It may be nil.
+	Control *Reading
 	// IsProvisional says that a repair has followed this reading, such as a retry.
 	IsProvisional bool
 	// IsOtherView says that the reads have used the values of the first side, after a step has raced
@@ -89,6 +96,7 @@ type Op struct {
 	Cache    *EarlyReads
 	Load     *Load
 	Shutdown *Shutdown
+	Rewrite  *Rewrite
 	Stall    *Stall
 	Idle     *Idle
 }

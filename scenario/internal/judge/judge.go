@@ -104,6 +104,8 @@ type Verdict struct {
 	IsAtWork bool
 	// CanContinue says that the remaining steps must succeed.
 	CanContinue bool
+	// NeedsControl says that the verdict on a struck read needs a run with [Op.Control].
+	NeedsControl bool
 }
 
 // Passes reports whether the verdict is complete and has no failure.
@@ -115,6 +117,9 @@ type judge struct {
 	*Spec
 	history *History
 	verdict Verdict
+
+	// allowsAnyOrder lets the steps of a race come in an order that real time rules out. It only serves to word a failure.
+	allowsAnyOrder bool
 }
 
 // newJudge returns the judge of a history, which may be nil.

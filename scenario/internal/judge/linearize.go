@@ -225,6 +225,8 @@ func (s search) ways(run serialRun, g Group) []serialRun {
 	case len(g) > 1:
 		return s.waysOfRace(run, g)
 	case op.IsProbe:
+	case op.stopsJob():
+		return waysOfStoppedJob(run, op)
 	case op.Role == RoleStep:
 		return s.waysOfStep(run, op)
 	case op.Role == RoleReconnect: // With both connections open, the subscriber need not count as gone.
@@ -287,7 +289,7 @@ func (s search) waysOfRace(run serialRun, race Group) (ways []serialRun) {
 	if len(changes) == 2 && race.isDouble() && s.Steps[race[0].Index].IsIdempotent {
 		ways = []serialRun{run.then(race[0])} // Two copies count as one.
 	} else {
-		ways = ordersOf(run, race)
+		ways = s.inRealTime(ordersOf(run, race))
 		for _, op := range changes {
 			if len(changes) == 2 && (op.hasFailed() || op.Role == RoleReconnect) {
 				ways = append(ways, run.then(race.rivalOf(op)))

@@ -48,7 +48,7 @@ func (j *judge) responsesAreExplained() *Failure {
 		return nil
 	}
 	for _, op := range race.with(RoleStep) {
-		if f := j.explainOutcome(op); f != nil {
+		if f := cmp.Or(j.explainOutcome(op), j.explainOutcomeInRealTime(op)); f != nil {
 			return f
 		}
 	}

@@ -25,6 +25,8 @@ type Move struct {
 	// A wait lasts at least for After. It ends the time Lead before its job is due.
 	// A restart that a fault has delayed comes at the age After.
 	After, Lead time.Duration
+	// StaysDown says that a restart stops the servers at once, so that no job runs until the age After.
+	StaysDown bool
 }
 
 // StepMove returns the move that sends a step in the usual way.

@@ -28,6 +28,10 @@ type Shutdown struct {
 	Request, Usual *Answer
 	// HadBegun says that the step's handler was seen running.
 	HadBegun bool
+
+	// Job is the run of a job that has raced with the signal. It is nil for a step, and until the server starts again.
+	Job     *Move
+	JobName string
 }
 
 // shutdownsAreGraceful is rule 2 for a signal: the requests that have begun end, and so does the process.

@@ -121,7 +121,7 @@ func adviceOnEvents(got *Reading, wrong []state.Difference) string {
 	isOfState := func(d state.Difference) bool { return answerTo(d.Field.Read, got.State).Delivery != state.Exact }
 	isOfList := func(d state.Difference) bool { return !strings.HasPrefix(d.Field.String(), state.LastEvent) }
 	switch {
-	case len(wrong) == 0, slices.ContainsFunc(wrong, isOfState):
+	case len(wrong) == 0, slices.ContainsFunc(wrong, isOfState), slices.ContainsFunc(wrong, state.Difference.IsEndOfStream):
 		return ""
 	case slices.ContainsFunc(wrong, isOfList):
 		return "\nif the service may merge events, mark the stream as Merged"

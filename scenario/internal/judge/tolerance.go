@@ -167,7 +167,7 @@ var tolerances = [...]struct {
 		format:   "%s can find nothing while %s runs, and gets a server error before that step",
 	},
 	fallback: {
-		what:     "A fault makes a read succeed with a wrong response.",
+		what:     "A fault makes a read succeed with a wrong response. If that response only lacks data, it is the same when the call fails outright.",
 		reason:   "That may be a fallback.",
 		severity: Warning,
 		format:   "a fault can make %s succeed with a wrong response: %v",
@@ -187,10 +187,10 @@ var tolerances = [...]struct {
 		format:   "%s can end like neither of their orders, until the job runs again",
 	},
 	jobSkipsARun: {
-		what:     "A failed call of a rare job changes the state, and repeats no item.",
+		what:     "A failed call of a rare job changes the state, and repeats no item. Or a shutdown cuts one run of a job short.",
 		reason:   "A daily report may skip a run, or send an alert.",
 		severity: Warning,
-		format:   "a failed call of a job changes the state, even after that job's next run: %v",
+		format:   "an interrupted job changes the state, even after that job's next run: %v",
 	},
 	staleUntilExpiry: {
 		what:     "A cache is stale after a step, for up to an hour.",

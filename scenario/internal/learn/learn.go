@@ -35,7 +35,7 @@ func Model(m *model.Model, references *reference.Runner) error {
 	l := &learner{Model: m, references: references, shifted: stepwiseRun{readsEarly: true, lingers: true}}
 	for _, stage := range []func() error{
 		l.learnReads, l.learnStreams, l.tryRequests, l.learnPace, l.learnStates, l.checkReads, l.checkVisible,
-		l.learnTraffic, l.checkSecondReplica, l.learnJobs,
+		l.learnTraffic, l.checkSecondReplica, l.learnJobs, l.learnMarks,
 	} {
 		if err := stage(); err != nil || l.Failure != nil {
 			return err
@@ -44,13 +44,34 @@ func Model(m *model.Model, references *reference.Runner) error {
 	return nil
 }
 
-// mustPass makes a run without faults, and reports whether it has passed. Otherwise its failure stands for all runs.
+// mustPass is [learner.try] for a run that the model needs. If that run fails, its failure stands for all runs.
 func (l *learner) mustPass(v reference.Variation, play func(*client.Client)) (*run.Result, bool) {
+	x, failure := l.try(v, play)
+	l.Failure = failure
+	return x, failure == nil
+}
+
+// otherSeed turns the number of a variation into a number that no reference has.
+const otherSeed = 100
+
+// try makes a run without faults. If that run fails, try keeps the failure for the search to report, and repeats the run
+// with another seed. It returns the first failure if that run fails too. So play must begin anew each time.
+func (l *learner) try(v reference.Variation, play func(*client.Client)) (*run.Result, *judge.Failure) {
 	x := l.references.Observe(v, play)
-	if text := reference.DescribeFailure(x); text != "" {
-		l.Failure = judge.FailedReference(text)
+	text := reference.DescribeFailure(x)
+	if text == "" {
+		return x, nil
 	}
-	return x, l.Failure == nil
+	failure := judge.FailedReference(text)
+	l.FailedOnce = cmp.Or(l.FailedOnce, failure)
+	if v.Number == 0 { // All trials have this seed.
+		return x, failure
+	}
+	v.Number += otherSeed
+	if x = l.references.Observe(v, play); reference.DescribeFailure(x) != "" {
+		return x, failure
+	}
+	return x, nil
 }
 
 // learnReads finds out what a state consists of: the replicas that Go functions can reach, and the
@@ -140,7 +161,7 @@ func (l *learner) rehearse() error {
 		var stepsEnd time.Duration
 		x, ok := l.mustPass(reference.Variation{Number: 3, IsRecorded: true, Surveys: true}, func(c *client.Client) {
 			system.InSimulator(func() { survey, l.Ready = c.System.Machines.Injector.Survey(nil, nil, nil), c.System.Plan.Ready })
-			for ; sent < len(c.Steps); sent++ {
+			for sent = 0; sent < len(c.Steps); sent++ {
 				system.InSimulator(func() { survey.BeginStep(c.Steps[sent].Name, true) })
 				l.Steps[sent].Begins = c.System.Now() - l.Ready
 				if last = c.Send(sent); !last.IsAsListed {
@@ -189,8 +210,8 @@ func (l *learner) learnStates() error {
 		l.addReferences()
 		l.learnCaches(l.States)
 	}
-	l.learnStatistics()
-	if l.Failure != nil {
+	if l.learnStatistics(); l.references.Broken != nil {
+		l.Failure = l.FailedRestart
 		return nil
 	}
 	l.learnStartupRequests()
@@ -233,8 +254,13 @@ func (l *learner) learnMask() (dependsOnReads bool) {
 	for n, w := range l.watches {
 		v := reference.Variation{Number: reference.ModelRuns + 1, IsShifted: true}
 		other := l.references.Sample(judge.FirstSteps(n), v, judge.Usual, w.LengthWithSpare())
-		if l.Failure = other.Check(&l.Spec, judge.FirstSteps(n)); l.Failure != nil {
-			return false
+		if failure := other.Check(&l.Spec, judge.FirstSteps(n)); failure != nil {
+			l.FailedOnce, v.Number = cmp.Or(l.FailedOnce, failure), v.Number+otherSeed
+			other = l.references.Sample(judge.FirstSteps(n), v, judge.Usual, w.LengthWithSpare())
+			if other.Check(&l.Spec, judge.FirstSteps(n)) != nil {
+				l.Failure = failure
+				return false
+			}
 		}
 		if n > 0 {
 			allowForLaterJob(l.Model, n-1, w, other, ofRereads)
@@ -279,7 +305,7 @@ func (l *learner) checkSecondReplica() error {
 	steps := l.Scenario.Steps
 	first := slices.IndexFunc(steps, func(step *script.Step) bool { return !step.Prepares })
 	var got *script.Answer
-	x, ok := l.mustPass(reference.Variation{IsRecorded: true, Surveys: true}, func(c *client.Client) {
+	x, failure := l.try(reference.Variation{IsRecorded: true, Surveys: true}, func(c *client.Client) {
 		c.SendAll(judge.FirstSteps(first).Steps())
 		for i := first; i < len(steps); i++ {
 			var last *script.Answer
@@ -291,7 +317,7 @@ func (l *learner) checkSecondReplica() error {
 			c.PauseAfter(i)
 		}
 	})
-	if !ok || got.IsAsListed {
+	if failure != nil || got.IsAsListed {
 		return nil
 	}
 	return refusalError(&steps[first].Action, got, "from the second replica, without any fault; "+

@@ -18,7 +18,7 @@ import (
 func (l *learner) learnStatistics() {
 	restarting := &l.restarting
 	restarting.restarts = true
-	if _, ok := l.mustPass(reference.Variation{Number: 2}, restarting.play); !ok {
+	if _, l.FailedRestart = l.try(reference.Variation{Number: 2}, restarting.play); l.FailedRestart != nil {
 		return
 	}
 	l.MayRestart = restarting.restarted[0] != nil

@@ -32,6 +32,7 @@ type earlyState struct {
 }
 
 func (s *stepwiseRun) play(c *client.Client) {
+	*s = stepwiseRun{readsEarly: s.readsEarly, lingers: s.lingers, restarts: s.restarts}
 	s.settle(c)
 	for i := range c.Steps {
 		s.answers = append(s.answers, c.Send(i))

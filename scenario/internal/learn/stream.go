@@ -23,17 +23,20 @@ func (l *learner) learnStreams() error {
 		return nil
 	}
 	for _, s := range l.Scenario.Streams {
-		early, late := l.listen(s.Step, nil), l.listen(s.Step, judge.FirstSteps(len(l.Steps)).Steps()[s.Step+1:])
+		later := judge.FirstSteps(len(l.Steps)).Steps()[s.Step+1:]
+		early, late := l.listen(s.Step, nil), l.listen(s.Step, later)
 		if mistake := cmp.Or(early.mistake, late.mistake); mistake != "" {
 			return fmt.Errorf("scenario: %s: %s %s", l.Scenario.Steps[s.Step].Place, s.Name, mistake)
 		}
 		l.Steps[s.Step].Stream = streamModelOf(early, late)
+		l.learnDeadlines(s.Step, later)
 	}
 	return nil
 }
 
 // listening is what a subscriber has heard during some steps, and in a long wait after them.
 type listening struct {
+	greetings   []feed.Event
 	ofSteps     []feed.Event
 	recurring   []feed.Pattern
 	ownsSockets bool
@@ -56,6 +59,7 @@ func streamModelOf(early, late listening) model.Stream {
 			m.Heartbeats = append(m.Heartbeats, p)
 		}
 	}
+	m.Greetings = len(slices.DeleteFunc(slices.Clone(early.greetings), m.IsHeartbeat))
 	if late.hasProtobuf {
 		m.QueuedByGRPC = feed.QueuedByGRPC(late.ofSteps)
 	}
@@ -77,6 +81,7 @@ func (l *learner) listen(step int, later []int) (heard listening) {
 		rest, began := len(events), c.System.Now()
 		c.System.Poll(subscriber.IdleLimit, func() bool { return conn.End != nil })
 		system.InSimulator(func() {
+			heard.greetings = events[:greetings]
 			heard.ofSteps, heard.recurring = events[greetings:rest], feed.Recurring(events[rest:], times[rest:], c.System.Now()-began)
 		})
 		heard.hasProtobuf = conn.HasProtobuf
@@ -89,6 +94,56 @@ func (l *learner) listen(step int, later []int) (heard listening) {
 		}
 	})
 	return heard
+}
+
+// learnDeadlines finds out when time alone ends a connection. It lets a subscriber wait, and then sends the later steps.
+func (l *learner) learnDeadlines(step int, later []int) {
+	known := &l.Steps[step].Stream
+	l.references.Observe(reference.Variation{}, func(c *client.Client) {
+		sendSlowly(c, judge.FirstSteps(step).Steps())
+		first := awaitEnd(c, step, subscriber.IdleLimit)
+		isAtOnce := first.age < script.HandshakeTime
+		switch {
+		case first.End == nil:
+			sendSlowly(c, later)
+			known.Lasts, known.BreaksWhenOld = first.age, first.End != nil && !first.End.OK()
+		case isAtOnce, first.endsWithEvent && !expiresAgain(c, step, first.age): // The stream is complete.
+			known.Lasts = system.LongestPeriod
+		default:
+			known.Lasts = first.age / 2 // A deadline may be random.
+		}
+	})
+}
+
+// expiresAgain reports whether a further connection has a limited life too. A complete stream would end at once, or never.
+func expiresAgain(c *client.Client, step int, age time.Duration) bool {
+	second := awaitEnd(c, step, system.ForAsLongAs(2*age))
+	return second.End != nil && second.age >= script.HandshakeTime
+}
+
+// idleConnection is a connection after a wait without steps.
+type idleConnection struct {
+	*script.Connection
+	age           time.Duration // at its end, or else after the wait
+	endsWithEvent bool
+}
+
+// awaitEnd subscribes, and waits until the connection ends.
+func awaitEnd(c *client.Client, step int, within system.Limit) idleConnection {
+	var lastEvent time.Time
+	conn := c.Steps[step].Stream.Connect(c.System, &script.Call{Session: c.Session}, "", func(_ *script.Connection, e feed.Event) {
+		now := time.Now()
+		system.InSimulator(func() {
+			if !c.Model.Steps[step].Stream.IsHeartbeat(e) {
+				lastEvent = now
+			}
+		})
+	})
+	c.System.Poll(within, func() bool { return conn.End != nil })
+	if conn.End == nil {
+		return idleConnection{Connection: conn, age: time.Since(conn.Began)}
+	}
+	return idleConnection{conn, conn.EndedAt.Sub(conn.Began), conn.EndedAt.Sub(lastEvent) < system.Moment}
 }
 
 // delayByStreams restarts the servers again without subscribers, and returns how much faster that is.

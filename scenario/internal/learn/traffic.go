@@ -36,6 +36,10 @@ func (l *learner) learnTraffic() error {
 		system.InSimulator(survey.End)
 		c.HasGivenUp = true // So the count has the handlers of lasting streams too.
 		l.HeldAtRest, l.Servers = c.KeptFor(system.Moment), c.System.StoppableServers()
+		if l.FailedRestart != nil { // Each shutdown would fail in the same way.
+			l.Servers = nil
+			return
+		}
 		l.AfterRestart = observeRestart(c)
 		time.Sleep(time.Second)
 		l.HeldAtRest = append(l.HeldAtRest, c.KeptFor(system.Moment).Beyond(l.HeldAtRest)...) // A start takes some connections for good.
@@ -69,7 +73,9 @@ func usageOf(s *system.System, send func()) (u model.Usage) {
 		if site.Node.Name() == system.CustomerNode && s.IsServer(site.Call.Peer) && !slices.Contains(u.Servers, site.Call.Peer.Name()) {
 			u.IsServed, u.Servers = true, append(u.Servers, site.Call.Peer.Name())
 		}
-		u.MakesCalls = u.MakesCalls || u.IsServed && s.IsServer(site.Node) && site.Op != kernel.OpAnswer
+		if u.IsServed && s.IsServer(site.Node) && site.Op != kernel.OpAnswer {
+			u.MakesCalls, u.CallsOtherNodes = true, u.CallsOtherNodes || site.Call.Peer != nil
+		}
 		u.NeedsTwo = u.NeedsTwo || len(s.Pools.Takers(s.Sim.Now())) >= before+2
 	})
 	send()

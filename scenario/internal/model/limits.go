@@ -36,6 +36,9 @@ func (m *Model) Limits(impossible []string) []string {
 		ListOf("SIGTERM counts as a kill for these programs, because they do not handle it", m.serversWithoutHandler()),
 	)
 	lines = append(lines, m.limitsOfStreams()...)
+	if m.FailedRestart != nil {
+		lines = append(lines, "not tried: shutdowns beside steps and jobs, and clean restarts, because a restart without faults fails")
+	}
 	if len(m.Rules) > 0 {
 		lines = append(lines, "not tried: a race during a fault, and a step while the service reconnects after a failed call")
 	}
@@ -62,9 +65,10 @@ func (m *Model) Warnings() []string {
 	return NonEmpty(
 		m.pollingWarning(),
 		m.shutdownWarning(),
+		ListOf("these programs handle SIGINT but not SIGTERM, so a deployment kills them; add syscall.SIGTERM", m.serversWithOnlyInterrupt()),
 		ListOf("a step changes these fields on only one replica; if they are no statistics, the other replica is stale",
 			slices.Compact(slices.Sorted(slices.Values(state.NamesOf(m.Spec.Local))))),
-		ListOf("the service ends these streams by itself, so their events are not compared; "+
+		ListOf("the service ends these streams by itself, so they show no later step; "+
 			"if that is intended, list them with Read", m.endingStreams()),
 		ListOf("no read can see these steps, so add a Read that shows them", m.unseenSteps()),
 		ListOf("these reads show nothing that can be compared, so let them return plain data that a step changes", blind),
@@ -122,6 +126,15 @@ func (m *Model) serversWithoutHandler() (names []string) {
 	for _, s := range m.Servers {
 		if s.Handler == "" {
 			names = append(names, s.Name)
+		}
+	}
+	return names
+}
+
+func (m *Model) serversWithOnlyInterrupt() (names []string) {
+	for _, s := range m.Servers {
+		if s.Handler == "" && s.InterruptHandler != "" {
+			names = append(names, s.Name+" at "+s.InterruptHandler)
 		}
 	}
 	return names

@@ -27,6 +27,8 @@ type Model struct {
 	HasSequences bool             // a service generates IDs, and can start them elsewhere
 
 	Failure       *judge.Failure // of a run without faults; then little else is known
+	FailedOnce    *judge.Failure // of the first such run that the model can do without; may be nil
+	FailedRestart *judge.Failure // of the run with clean restarts; then the search makes none
 	Spec          judge.Spec
 	ReferenceWork map[string]SharedWork // by the key of a reference
 	Weight        int                   // see system.System.Weight
@@ -77,6 +79,7 @@ type Model struct {
 type Step struct {
 	Usage
 	Answer      *script.Answer // nil until it is known
+	Marks       state.Marks    // that each successful response has
 	Begins      time.Duration  // after the system is ready
 	Pause       time.Duration  // after which its short background work is over
 	HasShortJob bool           // the state keeps changing after its answer
@@ -222,3 +225,7 @@ type SharedWork map[string]time.Duration
 
 // LearningKey names the work of the runs that learn the model.
 const LearningKey = "model"
+
+// StrictRevision is the first revision of schedules in which real time orders a race, a caller can leave a race, and a body
+// can mark a failure. The pins of earlier revisions name the failures that their runs have without those rules.
+const StrictRevision = 4

@@ -15,9 +15,18 @@ import (
 // Stream is what is known of a stream.
 type Stream struct {
 	Heartbeats   []feed.Pattern
+	Greetings    int  // how many events a subscriber gets before any step
 	RepeatsState bool // it sends the state periodically, so only its last event says something
 	OwnsSockets  bool // no other request uses its connection
 	QueuedByGRPC int  // the most events that the server's library queues; 0 for other protocols
+
+	Lasts         time.Duration // no deadline ends a younger connection
+	BreaksWhenOld bool          // an event can break an old connection, as a deadline for writes does
+}
+
+// MayHaveExpired reports whether a deadline can have ended a connection of some age.
+func (m *Stream) MayHaveExpired(age time.Duration, hasBroken bool) bool {
+	return age >= m.Lasts || hasBroken && m.BreaksWhenOld && age >= script.HandshakeTime
 }
 
 // IsHeartbeat reports whether an event only keeps the connection alive.
@@ -56,10 +65,15 @@ func (m *Model) limitsOfStreams() (lines []string) {
 	return NonEmpty(lines...)
 }
 
-// endingStreams returns the streams that the service ends by itself, right after the subscription.
+// endingStreams returns the streams that the service ends by itself, before any later step can cause an event.
 func (m *Model) endingStreams() (names []string) {
 	for i, read := range m.Scenario.Reads {
-		if read.Stream != nil && m.States[read.Stream.Step+1].Answers[i].Delivery == state.Interrupted {
+		if read.Stream == nil {
+			continue
+		}
+		step := read.Stream.Step
+		got := m.States[step+1].Answers[i]
+		if got.Delivery == state.Interrupted || got.HasEnded() && !m.Steps[step].HasShortJob {
 			names = append(names, read.Name)
 		}
 	}

@@ -14,10 +14,11 @@ import (
 
 // Usage is what a request was seen to make the servers do.
 type Usage struct {
-	IsServed   bool     // it reaches a server under test, unlike a query of the database or the read of a fake
-	Servers    []string // their names
-	MakesCalls bool     // to files or to other nodes
-	NeedsTwo   bool     // connections of a pool at once
+	IsServed        bool     // it reaches a server under test, unlike a query of the database or the read of a fake
+	Servers         []string // their names
+	MakesCalls      bool     // to files or to other nodes
+	CallsOtherNodes bool
+	NeedsTwo        bool // connections of a pool at once
 }
 
 // Server returns the first server that the request reaches, or "".

@@ -22,6 +22,12 @@ func FailedWatches(m *model.Model) (trials []*trial.Trial) {
 	return trials
 }
 
+// FailedReferences returns the trial that reports a failed run without faults, if the model could do without that run.
+func FailedReferences(m *model.Model) []*trial.Trial {
+	const name = "a run without faults"
+	return []*trial.Trial{{Name: name, Key: kernel.KeyOf(name), IsCovered: m.FailedOnce == nil}}
+}
+
 // StepsAfterReads returns a trial for each step, in which the reads fill the caches first.
 func StepsAfterReads(m *model.Model) (trials []*trial.Trial) {
 	for i, step := range m.Steps {

@@ -22,7 +22,7 @@ func signalTo(m *model.Model, node string) (_ judge.Actor, ok bool) {
 func ShutdownsBesideSteps(m *model.Model) (trials []*trial.Trial) {
 	for i, step := range m.Scenario.Steps {
 		for _, s := range m.Servers {
-			getsStep := func(known model.Step) bool { return known.Server() == s.Name }
+			getsStep := func(known model.Step) bool { return slices.Contains(known.Servers, s.Name) }
 			isWorker := !slices.ContainsFunc(m.Steps, getsStep) && (m.Steps[i].HasShortJob || i == m.Scenario.LastRequest())
 			if signal, ok := signalTo(m, s.Name); ok && !step.Prepares && (getsStep(m.Steps[i]) || isWorker) {
 				t := trial.OfStep(m, i, "a shutdown of "+s.Name+" beside")
@@ -36,16 +36,12 @@ func ShutdownsBesideSteps(m *model.Model) (trials []*trial.Trial) {
 
 // ShutdownsBesideJobs returns a trial for each job, in the state that has the most data.
 func ShutdownsBesideJobs(m *model.Model) (trials []*trial.Trial) {
-	var reads []int
-	for i := range m.Reads {
-		reads = append(reads, i)
-	}
 	for n, j := range m.Jobs {
 		if signal, ok := signalTo(m, j.Timer.Node); ok {
 			trials = append(trials, &trial.Trial{
 				Name:   j.Name,
 				Key:    kernel.KeyOf("a shutdown beside " + j.Name),
-				Before: judge.FirstSteps(m.RichestState(reads...)).Steps(),
+				Before: judge.FirstSteps(stateWithMostData(m)).Steps(),
 				Sides:  []judge.Actor{judge.JobActor(n), signal},
 				Wait:   judge.WaitFor(n, 0, client.LeastLead),
 			})

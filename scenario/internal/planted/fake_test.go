@@ -156,7 +156,7 @@ func TestReportsOfAJobAreNoRepeats(t *testing.T) {
 				}
 			})
 		},
-		fixed: `1 job with faults(?s:.*)WARNING: a failed call of a job changes the state`,
+		fixed: `1 job with faults(?s:.*)WARNING: an interrupted job changes the state`,
 	}.check(t)
 }
 

@@ -78,6 +78,6 @@ func (p *Player) ConfirmGuesses(r *reference.Runner) bool {
 func (p *Player) actsAlike(a, b judge.Verdict) bool {
 	isRace := len(p.racers) > 0 // The remaining steps are not sent then.
 	return a.Passes() && b.Passes() && a.Holds == b.Holds && a.IsEndUnknown == b.IsEndUnknown &&
-		a.RestsAfter == b.RestsAfter && a.IsAtWork == b.IsAtWork &&
+		a.RestsAfter == b.RestsAfter && a.IsAtWork == b.IsAtWork && a.NeedsControl == b.NeedsControl &&
 		(isRace || a.CanContinue == b.CanContinue && a.End.Extent() == b.End.Extent())
 }

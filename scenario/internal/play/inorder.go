@@ -2,6 +2,7 @@ package play
 
 import (
 	"github.com/hmdsefi/faultline/scenario/internal/client"
+	"github.com/hmdsefi/faultline/scenario/internal/model"
 	"github.com/hmdsefi/faultline/scenario/internal/system"
 	"github.com/hmdsefi/faultline/scenario/internal/trial"
 )
@@ -14,6 +15,9 @@ func SendInOrder(p *Player, _ trial.Attempt) {
 	p.sendUntilHit()
 	awaitEndOfFaults(p.Client)
 	p.Report(p.Model.Failure)
+	if p.System.Revision() < model.StrictRevision { // Such a failure has stood for all runs.
+		p.Report(p.Model.FailedOnce)
+	}
 }
 
 func (p *Player) sendUntilHit() {

@@ -23,13 +23,12 @@ func (p *Player) confirmLeak() {
 		load.Steps = []int{p.struck.Index}
 	}
 	for range repeats {
-		var disarm func()
-		system.InSimulator(func() { disarm = p.System.Machines.Injector.RepeatFailedCall() })
-		if got := p.Perform(p.struck); got != nil {
-			load.Subject = got.Request
-		}
-		time.Sleep(max(p.Model.Settle, p.Model.TimeForJobs(p.System.Timers(), system.LongestWait))) // The call may be a job's.
-		system.InSimulator(disarm)
+		p.System.WhileCallFails(false, func() {
+			if got := p.Perform(p.struck); got != nil {
+				load.Subject = got.Request
+			}
+			time.Sleep(max(p.Model.Settle, p.Model.TimeForJobs(p.System.Timers(), system.LongestWait))) // The call may be a job's.
+		})
 		load.Samples = append(load.Samples, p.KeptFor(p.Model.Settle/2))
 	}
 	load.Waited = p.System.Poll(p.LimitOf(p.Model.LeaseTime()), func() bool {

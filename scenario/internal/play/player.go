@@ -33,6 +33,7 @@ type Player struct {
 	hasServed  bool           // the service has served a step since the faults
 	hasStopped bool           // no further state is compared
 	isDurable  bool           // the state has had its restart
+	rivalWaits bool           // for the request that a race holds up
 	FollowUps  []Mode         // further runs of the same schedule that the verdict needs
 
 	verdict   judge.Verdict // of the latest check
@@ -57,13 +58,19 @@ func (p *Player) Play(a trial.Attempt, disturb func(*Player, trial.Attempt)) {
 	case !p.Check(), a.Kind.EndsInAnyState:
 	case p.RepeatsFault:
 		p.confirmLeak()
+	case p.hangsUp:
+		p.settleHangUp()
+	case p.checksFallback:
+		p.failOutright()
 	default:
 		p.settle(a)
 		p.proveSubscribers(a)
 		p.letRecover()
 		p.restart()
 	}
-	p.hasPassed = p.Check()
+	if p.hasPassed = p.Check(); p.verdict.NeedsControl {
+		p.FollowUps = append(p.FollowUps, Mode{checksFallback: true})
+	}
 }
 
 // reach sends the steps before a trial, and leads up to its disturbance. Those steps have succeeded
@@ -169,10 +176,15 @@ func (p *Player) Remark(severity judge.Severity, format string, args ...any) {
 
 // Mode says how a run confirms what an earlier run of the same schedule has suspected.
 type Mode struct {
-	IsPatient     bool // it waits in full, even for a service that polls
-	RepeatsFault  bool // see [Player.confirmLeak]
-	restartsFirst bool // the restart comes before the remaining steps
+	IsPatient      bool // it waits in full, even for a service that polls
+	RepeatsFault   bool // see [Player.confirmLeak]
+	restartsFirst  bool // the restart comes before the remaining steps
+	hangsUp        bool // the caller of a held request leaves while its rival waits
+	checksFallback bool // see [Player.failOutright]
 }
+
+// WatchesCalls reports whether the run makes a call fail again.
+func (m Mode) WatchesCalls() bool { return m.RepeatsFault || m.checksFallback }
 
 // Result returns what the search needs to know of a run. at may be nil.
 func (p *Player) Result(at *run.AtSites) (run.Scenario, run.References) {

@@ -1,18 +1,29 @@
 package play
 
 import (
+	"net/http"
 	"slices"
 	"time"
 
 	"github.com/hmdsefi/faultline/scenario/internal/client"
 	"github.com/hmdsefi/faultline/scenario/internal/judge"
+	"github.com/hmdsefi/faultline/scenario/internal/model"
 	"github.com/hmdsefi/faultline/scenario/internal/system"
 	"github.com/hmdsefi/faultline/scenario/internal/trial"
 )
 
 // Race lets the two sides of a trial overlap, and waits for their background work.
 func Race(p *Player, a trial.Attempt) {
-	p.racers = trial.Overlap(p.Client, a, func() {})
+	meet := func() {
+		p.record.HasLeader, p.record.Leader = p.hasCompleteLeader(a), a.Leader
+		p.watchRival(a)
+	}
+	if p.hangsUp {
+		meet = p.prepareHangUp(a)
+	}
+	p.racers = trial.Overlap(p.Client, a, meet)
+	leader := p.racers[a.Leader]
+	p.record.HasLeader = p.record.HasLeader && p.racers[1-a.Leader].IsAfterRival && leader.Got.OK()
 	for _, r := range p.racers {
 		p.describeOverlap(a, r)
 		if s := p.SubscriberOf(r.Actor); s != nil && r.Role == judge.RoleStep {
@@ -38,6 +49,24 @@ func Race(p *Player, a trial.Attempt) {
 	}
 	p.record.Add(p.racers[0].Op, p.racers[1].Op)
 	p.record.Held, p.record.HasDeadlocked = a.Held(), p.System.Services.HaveDeadlocked()
+	p.followUpOnWait(a)
+}
+
+// hasCompleteLeader reports whether the leader of a race is complete if it has its response. Call it right before the
+// other side begins. A subscriber can always get the event of an earlier step, so it never has a leader.
+func (p *Player) hasCompleteLeader(a trial.Attempt) bool {
+	if !a.IsPair() || a.IsDouble() || a.AtOnce || p.SubscriberOf(a.Sides[1-a.Leader]) != nil || p.System.Revision() < model.StrictRevision {
+		return false
+	}
+	leader, follower := a.Sides[a.Leader], a.Sides[1-a.Leader]
+	known := &p.Model.Steps[leader.Index]
+	time.Sleep(min(known.Answer.Took, system.Moment/4)) // A response may be on its way.
+	if s := p.SubscriberOf(leader); s != nil {
+		return s.IsConfirmed()
+	}
+	hasWork := known.HasShortJob || known.RestsAfter > 0 || known.Answer.Status == http.StatusAccepted
+	mayReplicate := p.Spec.Steps[leader.Index].HasReplicas || p.Spec.Steps[follower.Index].HasReplicas
+	return !hasWork && !mayReplicate
 }
 
 // describeOverlap records how a read or a job has met its rival.

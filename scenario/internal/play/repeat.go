@@ -104,3 +104,29 @@ func newFailureOfRead(c *client.Client) *judge.Answer {
 	}
 	return nil
 }
+
+// RepeatFailedCall sends a request again and again, and one of its calls fails each time. The service must work afterward.
+func RepeatFailedCall(p *Player, a trial.Attempt) {
+	times := SomeRepeats
+	if a.IsLarge {
+		times = manyRepeats
+	}
+	var got *script.Answer
+	send := func() {
+		got = a.Load.Send(p.Client)
+		time.Sleep(a.Load.Pause)
+	}
+	// The search of call sites judges a single failure that stops the service, or that ends its process.
+	goesOn := func() bool { return got.Reason != judge.TimedOut && !p.System.HasGoneDown() }
+	if send(); !goesOn() {
+		return
+	}
+	for n := 1; n < times && p.System.WhileCallFails(false, send) && goesOn(); n++ {
+		if got.Reason == judge.RateLimited {
+			time.Sleep(time.Second)
+		}
+	}
+	send() // A retry may have to repair a step that is half done.
+	load := &judge.Load{Subject: a.Load.Name, Steps: a.Load.Steps, How: "when one of its calls keeps failing"}
+	CheckRecovery(p, a, load, isTurnedAway(got))
+}

@@ -32,3 +32,19 @@ func SendAfterAStart(p *Player, _ trial.Attempt) {
 	time.Sleep(p.Model.AfterRestart.Takes + system.Moment)
 	p.SendAll(judge.FirstSteps(len(p.Steps)).Steps())
 }
+
+// RepeatFailedReference sends the steps as a failed run without faults has sent them. If that run's failure does not come
+// again with its own story, the run reports it.
+func RepeatFailedReference(p *Player, _ trial.Attempt) {
+	for step := 0; step <= len(p.Steps); step++ {
+		time.Sleep(p.Model.Settle)
+		if p.SendReads(); p.Model.FailedRestart != nil {
+			p.System.Restart()
+			time.Sleep(p.Model.Settle)
+		}
+		if step < len(p.Steps) && !p.Send(step).IsAsListed {
+			break
+		}
+	}
+	p.Report(p.Model.FailedOnce)
+}

@@ -1,6 +1,7 @@
 package play
 
 import (
+	"slices"
 	"time"
 
 	"github.com/hmdsefi/faultline/scenario/internal/judge"
@@ -11,10 +12,13 @@ import (
 // ShutDown lets a signal race with a step or a job. For the state, the signal is a fault like a kill.
 func ShutDown(p *Player, a trial.Attempt) {
 	node := p.Model.Servers[a.Sides[1].Index].Name
-	lasting, hadBegun := p.System.HandlersOn(node), false // Streams have handlers too.
+	lasting := p.System.HandlersOn(node) // Streams have handlers too.
+	var seenAt time.Duration             // when the step's handler was seen running
 	hasBegun := func() bool {
-		hadBegun = hadBegun || p.System.HandlersOn(node) > lasting
-		return hadBegun
+		if seenAt == 0 && p.System.HandlersOn(node) > lasting {
+			seenAt = p.System.Now()
+		}
+		return seenAt > 0
 	}
 	racers := trial.Overlap(p.Client, a, func() {
 		switch {
@@ -33,12 +37,13 @@ func ShutDown(p *Player, a trial.Attempt) {
 	signal.Shutdown = &p.Stopped.Shutdown
 	p.record.Add(signal.Op)
 	if work.Role == judge.RoleJob {
+		p.letJobCatchUp(work.Op, signal.Op)
 		return
 	}
 	known := &p.Model.Steps[work.Index]
-	if known.Server() == node { // The shutdown of a dependency is a failed call.
+	if slices.Contains(known.Servers, node) { // The shutdown of a dependency is a failed call.
 		signal.Shutdown.Request, signal.Shutdown.Usual = script.WithCutConnection(work.Got), &known.Answer.Answer
-		signal.Shutdown.HadBegun = hadBegun && !work.Got.HasSeveralRequests
+		signal.Shutdown.HadBegun = seenAt > work.Got.LastResponse // Otherwise a later request of the step has failed.
 	}
 	p.KeepValuesOf(racers)
 	p.record.Add(work.Op)
@@ -50,4 +55,18 @@ func ShutDown(p *Player, a trial.Attempt) {
 		p.AwaitWork(signal.Actor)
 		p.PauseAfter(work.Index)
 	}
+}
+
+// letJobCatchUp starts the server again, and compares the state after the next run of the job that the signal has met.
+func (p *Player) letJobCatchUp(job, signal *judge.Op) {
+	if !p.Check() || p.Model.AfterRestart == nil {
+		return
+	}
+	signal.Shutdown.Job, signal.Shutdown.JobName = &job.Move, p.Model.Jobs[job.Index].Name
+	p.AwaitWork(signal.Actor)
+	p.ForgetFiring()
+	p.Perform(job.Actor)
+	p.record.Add(&judge.Op{Move: job.Move})
+	time.Sleep(p.Model.Settle) // The references wait as long, and a job may run often.
+	p.checkpoint(p.Read)
 }

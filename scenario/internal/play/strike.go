@@ -30,6 +30,16 @@ func Strike(p *Player, a trial.Attempt) {
 	}
 }
 
+// failOutright sends the struck read again, while each call at the site of its fault fails without a result.
+func (p *Player) failOutright() {
+	read := p.record.Groups[len(p.record.Groups)-1][0]
+	var control *judge.Reading
+	p.System.Announce("sends the read again, while the same call fails outright")
+	if p.System.WhileCallFails(true, func() { control = p.RereadFrom(p.Session, read.Index) }) {
+		read.Control = control
+	}
+}
+
 // awaitEndOfJob gives a job its own period for timeouts and retries, and at least an hour.
 func (p *Player) awaitEndOfJob(j model.Job) *judge.JobRun {
 	var isBack bool

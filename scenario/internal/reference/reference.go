@@ -147,8 +147,7 @@ func makeMove(c *client.Client, m judge.Move) *script.Answer {
 	case m.Role == judge.RoleJob:
 		c.Perform(m.Actor)
 	case m.Role == judge.RoleRestart:
-		time.Sleep(m.After - c.System.Age())
-		c.RestartWithoutRead()
+		restart(c, m)
 	case m.Role == judge.RoleLeave:
 		c.Perform(m.Actor)
 	case m.Role == judge.RoleReconnect:
@@ -164,4 +163,17 @@ func makeMove(c *client.Client, m judge.Move) *script.Answer {
 		return c.Send(m.Index)
 	}
 	return nil
+}
+
+func restart(c *client.Client, m judge.Move) {
+	if m.StaysDown {
+		start := c.System.StopServers()
+		time.Sleep(m.After - c.System.Age())
+		start()
+		time.Sleep(c.Model.AfterRestart.Takes + system.Moment)
+		return
+	}
+	time.Sleep(m.After - c.System.Age())
+	c.RestartWithoutRead()
+	c.ForgetFiring()
 }

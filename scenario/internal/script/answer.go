@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/human"
@@ -26,11 +27,12 @@ type Answer struct {
 	// These fields are for the read of a stream.
 	Events   []any
 	Delivery state.Delivery
+	HasEnded bool
 
-	Mistake            string // why the scenario cannot work with such an answer; may be empty
-	Advice             string // for the case that the request fails without a fault; may be empty
-	HasSeveralRequests bool   // a Go function has had an HTTP response before it lost a connection
-	IsAsListed         bool   // the step has succeeded, or was refused if it is marked so
+	Mistake      string        // why the scenario cannot work with such an answer; may be empty
+	Advice       string        // for the case that the request fails without a fault; may be empty
+	LastResponse time.Duration // when a Go function had its last HTTP response before it lost a connection; may be 0
+	IsAsListed   bool          // the step has succeeded, or was refused if it is marked so
 }
 
 // These limits apply to each answer.
@@ -115,6 +117,15 @@ func (a *Answer) Keep(saves []judge.Save) {
 			a.Outcome = judge.Unknown
 			a.Advice = `Save takes a path such as "items.0.id", "header:Location" or "form:csrf_token"`
 		}
+	}
+}
+
+// Demand makes a success count as a failure if its body lacks a mark.
+func (a *Answer) Demand(marks state.Marks) {
+	if name := marks.LostIn(a.Body); name != "" && a.OK() {
+		a.Outcome, a.Problem = judge.Unknown, fmt.Sprintf("a response without %q: %s", name, state.Show(marks[name]))
+		a.Detail = state.Show(state.Parse(a.Body))
+		a.Saved, a.Supplies.Values = map[string]string{}, map[string]Value{}
 	}
 }
 

@@ -113,7 +113,9 @@ func (s *Scenario) callFunction(f Func, c *Call) *Answer {
 	if class, ok := grpcClass(err); ok {
 		got.Class = class
 	} else if status, ok := caller.LastStatus(); ok && err != nil {
-		got.Class, got.HasSeveralRequests = classOfStatus(status), status == 0 && caller.HasResponse
+		if got.Class = classOfStatus(status); status == 0 {
+			got.LastResponse = caller.LastResponse.Sub(0)
+		}
 	}
 	if got.Outcome == judge.SignedOut { // Any saved value may be its token.
 		c.Needs.Credentials = c.Needs.Used

@@ -31,11 +31,12 @@ type Connection struct {
 
 	HasProtobuf bool // its events are protobuf messages
 
-	Began  time.Time
-	IsOpen bool          // the server has accepted it
-	opened chan struct{} // is closed then
-	End    *Answer       // nil until it has ended
-	Ended  chan struct{} // is closed then
+	Began   time.Time
+	IsOpen  bool          // the server has accepted it
+	opened  chan struct{} // is closed then
+	End     *Answer       // nil until it has ended
+	Ended   chan struct{} // is closed then
+	EndedAt time.Time
 
 	// These fields stop a flood, even of heartbeats.
 	recentBytes int
@@ -52,7 +53,7 @@ func (s *Stream) Connect(sys *system.System, from *Call, lastID string, onEvent 
 	go func() {
 		end := Failed("not sent", "") // if the function ends its goroutine
 		defer func() {
-			conn.End = end
+			conn.End, conn.EndedAt = end, time.Now()
 			conn.cancel()
 			close(conn.Ended)
 		}()

@@ -20,8 +20,9 @@ type Difference struct {
 
 	// Each of these groups is for one kind of difference, and is empty otherwise.
 
-	extra, missing []any // the items without a partner, if a list has another length
-	isRepeat       bool
+	extra, missing  []any // the items without a partner, if a list has another length
+	unlike, lacking []any // the same, before similar items have become partners
+	isRepeat        bool
 
 	gotSaved, wantSaved string // the names of saved values that only one side holds
 

@@ -1,6 +1,9 @@
 package state
 
-import "slices"
+import (
+	"maps"
+	"slices"
+)
 
 // Delivery says what a subscriber can expect of its events.
 type Delivery uint8
@@ -18,6 +21,7 @@ const (
 const (
 	allEvents = "events"
 	LastEvent = "last_event"
+	streamEnd = "stream_ended" // It is absent while the stream is open.
 )
 
 // Events returns the answer that stands for the events of a subscriber.
@@ -32,6 +36,19 @@ func Events(stream string, events []any, delivery Delivery) Answer {
 	return Answer{Read: stream, Value: value, Delivery: delivery, Skipped: delivery == Interrupted}
 }
 
+// WithEnd returns the answer of a stream that the service has ended after its events.
+func (a Answer) WithEnd() Answer {
+	value := maps.Clone(a.Value.(map[string]any))
+	value[streamEnd] = true
+	a.Value = value
+	return a
+}
+
+// HasEnded reports whether the answer is of a stream that the service has ended.
+func (a Answer) HasEnded() bool {
+	return a.Delivery != 0 && childOf(a.Value, memberStep(streamEnd)) != nil
+}
+
 // diffValues compares the values of two answers to one read.
 func (c comparison) diffValues(got, want Answer) []Difference {
 	whole := Field{Read: got.Read}
@@ -41,7 +58,11 @@ func (c comparison) diffValues(got, want Answer) []Difference {
 	isWantedLast := func(event any) bool { return c.matches(whole.then(last), event, wantedLast) }
 	// An extra event may follow the last event of the reference.
 	if got.Delivery == Overlapping && (wantedLast == nil || slices.ContainsFunc(itemsOf(events), isWantedLast)) {
-		return c.diff(whole.then(all), events, childOf(want.Value, all))
+		end := memberStep(streamEnd)
+		return slices.Concat(
+			c.diff(whole.then(all), events, childOf(want.Value, all)),
+			c.diff(whole.then(end), childOf(got.Value, end), childOf(want.Value, end)),
+		)
 	}
 	return c.diff(whole, got.Value, want.Value)
 }
@@ -56,4 +77,9 @@ func (s *State) WithExactDelivery() *State {
 		}
 	}
 	return &exact
+}
+
+// IsEndOfStream reports whether the field is the field that says that a stream has ended.
+func (d Difference) IsEndOfStream() bool {
+	return d.Field == Field{Read: d.Field.Read}.then(memberStep(streamEnd))
 }

@@ -30,6 +30,9 @@ func (c comparison) diffLists(f Field, got, want []any) []Difference {
 			extra = others
 		}
 	}
+	if !c.isQuick {
+		whole.unlike, whole.lacking = valuesOf(extra), valuesOf(missing)
+	}
 	differences, extra, missing := c.pairNearest(f.items(), extra, missing)
 	if len(extra)+len(missing) == 0 || anyLength {
 		return differences

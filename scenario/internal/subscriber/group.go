@@ -48,6 +48,7 @@ func (g Group) Interrupt() {
 func (g Group) Resume(hasFault bool) {
 	for _, s := range g {
 		s.events, s.size, s.hasResumed = nil, 0, true
+		s.hasEnded = s.hasEnded && s.hasComeBack // The service must keep that new connection.
 		s.isInterrupted = hasFault && s.Current != nil && !s.Current.IsUp()
 	}
 }

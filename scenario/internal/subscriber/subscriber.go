@@ -29,8 +29,11 @@ type Subscriber struct {
 
 	events  []feed.Event
 	size    int
+	heard   int // how many events it has got, even if they were merged
 	mistake string
 
+	hasEnded      bool // the service has ended the stream after those events, so later events do not count
+	hasComeBack   bool // it has replaced its connection on purpose
 	isInterrupted bool // it may have lost some of those events
 	hasResumed    bool // the faults were over when it began to collect them
 	HasRaced      bool // it has subscribed during a step or a job
@@ -44,10 +47,13 @@ func (s *Subscriber) Abandon() *script.Connection {
 }
 
 // Forget drops the events so far, and begins to collect events again.
-func (s *Subscriber) Forget() { s.events, s.size, s.isInterrupted = nil, 0, false }
+func (s *Subscriber) Forget() { s.events, s.size, s.isInterrupted, s.hasEnded = nil, 0, false, false }
 
 // HasEvents reports whether the subscriber has collected an event.
 func (s *Subscriber) HasEvents() bool { return len(s.events) > 0 }
+
+// IsConfirmed reports whether the service has accepted the subscription, and has sent its usual first events.
+func (s *Subscriber) IsConfirmed() bool { return s.Current.IsUp() && s.heard >= s.Known().Greetings }
 
 // Known returns what the model knows of the stream.
 func (s *Subscriber) Known() *model.Stream { return &s.model.Steps[s.Step].Stream }
@@ -63,7 +69,7 @@ func (s *Subscriber) Subscribe(c *script.Call) *script.Answer {
 		return conn.End
 	}
 	s.Replica = c.Replica
-	s.stay(conn)
+	s.stay(conn, false)
 	if s.system.HasFault() {
 		s.system.Poll(system.ForAsLongAs(s.model.Settle), func() bool { return s.Current.IsUp() })
 	}
@@ -77,8 +83,9 @@ func (s *Subscriber) Redial(onEvent func(*script.Connection, feed.Event)) *scrip
 	return s.Connect(s.system, &script.Call{Session: latest, Replica: s.Replica}, s.lastID, onEvent)
 }
 
-// stay makes a connection the subscriber's own, and replaces it whenever it ends.
-func (s *Subscriber) stay(conn *script.Connection) {
+// stay makes a connection the subscriber's own, and replaces it whenever it ends. isReturn says that the
+// subscriber has had an earlier connection.
+func (s *Subscriber) stay(conn *script.Connection, isReturn bool) {
 	s.Current = conn
 	go func() {
 		for pause := system.Moment; ; pause = min(2*pause, system.LongestWait/8) {
@@ -89,7 +96,7 @@ func (s *Subscriber) stay(conn *script.Connection) {
 			if s.mistake = cmp.Or(s.mistake, conn.Mistake); s.mistake != "" {
 				return
 			}
-			if s.isInterrupted = true; conn.IsOpen && time.Since(conn.Began) > script.HandshakeTime {
+			if s.noteEnd(conn, isReturn); conn.IsOpen && time.Since(conn.Began) > script.HandshakeTime {
 				pause = system.Moment
 			}
 			if time.Sleep(pause); s.Current != conn {
@@ -100,21 +107,36 @@ func (s *Subscriber) stay(conn *script.Connection) {
 				next.Close()
 				return
 			}
-			s.Current, conn = next, next
+			s.Current, conn, isReturn = next, next, true
 		}
 	}()
+}
+
+// noteEnd counts the end of a connection as the last event of the stream. It is only an interruption if a fault or a
+// deadline can have caused it, or if the service has turned a returning subscriber away.
+func (s *Subscriber) noteEnd(conn *script.Connection, isReturn bool) {
+	age := time.Since(conn.Began)
+	isTurnedAway := isReturn && (conn.IsRefused() || age < system.Moment)
+	switch {
+	case s.hasEnded:
+	case isTurnedAway, s.Known().MayHaveExpired(age, !conn.End.OK()), s.system.HasFault():
+		s.isInterrupted = true
+	default:
+		s.hasEnded = true
+	}
 }
 
 // keep records an event, unless it is a heartbeat.
 func (s *Subscriber) keep(conn *script.Connection, e feed.Event) {
 	system.InSimulator(func() {
-		if s.lastID = cmp.Or(e.ID, s.lastID); s.Known().IsHeartbeat(e) || s.isInterrupted {
+		if s.lastID = cmp.Or(e.ID, s.lastID); s.Known().IsHeartbeat(e) || s.isInterrupted || s.hasEnded {
 			return
 		}
 		if s.merges() {
 			s.events, s.size = nil, 0
 		}
 		s.events, s.size = append(s.events, e), s.size+len(e.Data)
+		s.heard++
 	})
 	if s.size > script.LargestAnswer || len(s.events) > script.MostEvents {
 		conn.GiveUp(script.TooMuchData)
@@ -126,7 +148,7 @@ func (s *Subscriber) merges() bool { return s.IsMerged || s.Known().RepeatsState
 // Leave ends the subscription.
 func (s *Subscriber) Leave() {
 	s.Current.Close()
-	s.Current, s.lastID = nil, ""
+	s.Current, s.lastID, s.hasEnded = nil, "", false
 }
 
 // Reconnect opens a new connection before the old connection ends, as after a change of networks.
@@ -135,8 +157,9 @@ func (s *Subscriber) Reconnect() {
 	s.group.Interrupt() // The other subscribers may hear of it.
 	old := s.Current
 	s.Current, s.lastID, s.isInterrupted = nil, "", true
+	s.hasEnded, s.hasComeBack = false, true
 	s.system.Announce("opens a new connection to " + s.Name)
-	s.stay(s.Redial(s.keep))
+	s.stay(s.Redial(s.keep), true)
 	time.Sleep(system.Moment)
 	if old != nil {
 		s.system.Announce("closes its old connection to " + s.Name)
@@ -162,7 +185,7 @@ func (s *Subscriber) delivery() state.Delivery {
 
 // Show is the read of a stream.
 func (s *Subscriber) Show(*script.Call) *script.Answer {
-	got := &script.Answer{Delivery: s.delivery(), Mistake: s.mistake}
+	got := &script.Answer{Delivery: s.delivery(), HasEnded: s.hasEnded, Mistake: s.mistake}
 	system.InSimulator(func() {
 		for _, e := range s.events {
 			value := state.Parse(e.Data)

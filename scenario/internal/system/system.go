@@ -43,6 +43,7 @@ type System struct {
 	SkipsRestart      bool          // see run.Config.SkipsRestart
 	HasHungUp         bool          // the customer has, without a fault of the schedule
 	HasSignaled       bool          // a server has got SIGTERM as a side of a race
+	HasLeftRace       bool          // the caller of one side has hung up
 	CountsGoroutines  bool          // see System.Held
 	hasRestarted      bool          // cleanly
 	HasInterruptedJob bool          // by that restart
@@ -162,7 +163,7 @@ func (s *System) Revision() int { return s.Programs.Revision() }
 
 // HasFault reports whether a fault has had an effect, apart from the hold of a race.
 func (s *System) HasFault() bool {
-	return s.HasSignaled || s.HasFired(func(f fault.Fault, _ fault.Area) bool { return !s.isOverlap(f) })
+	return s.HasSignaled || s.HasLeftRace || s.HasFired(func(f fault.Fault, _ fault.Area) bool { return !s.isOverlap(f) })
 }
 
 // HasDefaultFileError returns [judge.History.HasFileError].
@@ -222,7 +223,7 @@ func (s *System) Circumstances() judge.Circumstances {
 	}
 	return judge.Circumstances{
 		HadFault:       s.HasInterruptedJob || s.HasFault(),
-		WasInterrupted: s.HasInterruptedJob || s.HasSignaled || s.HasFired(interrupts),
+		WasInterrupted: s.HasInterruptedJob || s.HasSignaled || s.HasLeftRace || s.HasFired(interrupts),
 		ClocksMoved:    s.HasFired(func(_ fault.Fault, area fault.Area) bool { return area == fault.AreaClock }),
 	}
 }

@@ -26,7 +26,9 @@ func (s *System) Timers() (timers []simgo.PendingTimer) {
 	InSimulator(func() {
 		for _, t := range s.Programs.Runtime.PendingTimers() {
 			isTwin := func(other simgo.PendingTimer) bool {
-				return other.Line == t.Line && (other.Length == t.Length || other.Node != t.Node)
+				// A period may be random. But one line can also start quite different jobs on a leader and a follower.
+				isSimilar := max(other.Length, t.Length) <= 4*min(other.Length, t.Length)
+				return other.Line == t.Line && (other.Length == t.Length || other.Node != t.Node && isSimilar)
 			}
 			if s.IsServer(s.Sim.Node(t.Node)) && t.Left < LongestPeriod && !slices.ContainsFunc(timers, isTwin) {
 				timers = append(timers, t)

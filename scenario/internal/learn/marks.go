@@ -1,0 +1,66 @@
+package learn
+
+import (
+	"maps"
+	"time"
+
+	"github.com/hmdsefi/faultline/scenario/internal/client"
+	"github.com/hmdsefi/faultline/scenario/internal/judge"
+	"github.com/hmdsefi/faultline/scenario/internal/reference"
+	"github.com/hmdsefi/faultline/scenario/internal/script"
+	"github.com/hmdsefi/faultline/scenario/internal/state"
+)
+
+// learnMarks finds out how the body of each step says that the step has succeeded. Many APIs report an error with status
+// 200, as in {"success": false}. A mark is the same in all runs without faults, and it is no data.
+func (l *learner) learnMarks() error {
+	for i, step := range l.Scenario.Steps {
+		marks := state.ScalarsOf(l.Steps[i].Answer.Body)
+		for _, got := range l.answersTo(i) {
+			marks.KeepThoseOf(got.Body)
+		}
+		if isEnvelope := marks.DropData(step.ID, l.States); len(marks) > 0 && !isEnvelope {
+			l.checkMarksByRepeat(i, marks)
+		}
+		l.Steps[i].Marks = marks
+	}
+	return nil
+}
+
+// answersTo returns the successful responses to a step in the runs so far.
+func (l *learner) answersTo(step int) (answers []*judge.Answer) {
+	for _, r := range []*stepwiseRun{&l.shifted, &l.second, &l.restarting} {
+		if step < len(r.answers) && r.answers[step].OK() {
+			answers = append(answers, &r.answers[step].Answer)
+		}
+	}
+	for _, w := range l.watches {
+		if step < len(w.Answers) && w.Answers[step].OK() {
+			answers = append(answers, w.Answers[step])
+		}
+	}
+	return answers
+}
+
+// checkMarksByRepeat sends a step twice. If the repeat has an effect or returns the same saved values, it has succeeded too.
+// So a member that it lacks is no mark, such as "liked": true.
+func (l *learner) checkMarksByRepeat(step int, marks state.Marks) {
+	var first, second *script.Answer
+	var before, after *state.State
+	l.references.Observe(reference.Variation{}, func(c *client.Client) {
+		c.SendAll(judge.FirstSteps(step).Steps())
+		send := func() (*script.Answer, *state.State) {
+			got := c.Send(step)
+			time.Sleep(l.Settle)
+			return got, c.Read().State
+		}
+		first, before = send()
+		second, after = send()
+	})
+	if after == nil || !second.OK() {
+		return
+	}
+	if hasSameValues := len(first.Saved) > 0 && maps.Equal(first.Saved, second.Saved); hasSameValues || !l.Mask.Matches(after, before) {
+		marks.KeepThoseOf(second.Body)
+	}
+}
