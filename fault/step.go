@@ -74,9 +74,14 @@ func byStep(visits []*visit) (groups [][]*visit) {
 // That is no fault, so it also works in the quiet phase. It reports whether there are such servers.
 // Like [Survey], it may change in any release.
 func (in *Injector) RestartCleanly(rules Rules, done func()) bool {
+	return in.RestartSomeCleanly(rules, func(*kernel.Node) bool { return true }, done)
+}
+
+// RestartSomeCleanly is like [Injector.RestartCleanly], but restarts only the servers that include selects.
+func (in *Injector) RestartSomeCleanly(rules Rules, include func(*kernel.Node) bool, done func()) bool {
 	nodes := slices.DeleteFunc(slices.Clone(in.groups["servers"]), func(n *kernel.Node) bool {
 		mayRestart := slices.ContainsFunc(rules, func(r Rule) bool { return r.Kind.restarts() && in.reaches(r.Target, n) })
-		return !mayRestart || !n.Alive() || slices.Contains(in.keptUp, n)
+		return !mayRestart || !include(n) || !n.Alive() || slices.Contains(in.keptUp, n)
 	})
 	in.stopAll(nodes, in.restart, done)
 	return len(nodes) > 0

@@ -25,7 +25,8 @@ type File struct {
 }
 
 // HTTP returns the API at a base URL, such as "http://app:8080". With a second URL, two steps that run at once go to
-// different replicas. Each read goes to every replica.
+// different replicas. Each read goes to every replica. If only a leader accepts a step, the step goes from replica to
+// replica until it finds that leader.
 //
 // Each call of HTTP has its own headers and cookies, so two APIs can stand for two users.
 func (s *Scenario) HTTP(base string, replicas ...string) *API {

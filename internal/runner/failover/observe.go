@@ -16,6 +16,9 @@ type System struct {
 	Quiet      time.Duration    // when it ends
 	CanResize  bool             // the test has a quiet phase, and no script that relies on its time
 	MayOverlap bool             // the test's budget lets two servers be away at once
+
+	// HasListedOperations says that one client sends a short list of operations, each once. Each is then a moment.
+	HasListedOperations bool
 }
 
 // Observation is what the search learns from one of its runs. Workers send it as JSON.
@@ -103,6 +106,9 @@ const warmUpDivisor = 16
 // moments picks the first successful operation of each function, once the system has worked for a while. It leaves half
 // of the fault phase to the faults.
 func moments(h *history.History, system System) (picked []OperationTime) {
+	if system.HasListedOperations {
+		return listedMoments(h, system)
+	}
 	var successes []*history.Operation
 	for op := range h.All() {
 		if op.Status == history.OK && op.Invoke.Time > system.Ready && op.Return.Time < (system.Ready+system.Quiet)/2 {
@@ -122,6 +128,17 @@ func moments(h *history.History, system System) (picked []OperationTime) {
 	}
 	slices.SortStableFunc(picked, func(a, b OperationTime) int { return cmp.Compare(a.Call, b.Call) })
 	return picked
+}
+
+// listedMoments returns all successful operations. The work that an operation leaves behind has had the most time right
+// before the next call, so that is the idle moment.
+func listedMoments(h *history.History, system System) (all []OperationTime) {
+	for op := range h.All() {
+		if idleAt := op.Invoke.Time - time.Millisecond; op.Status == history.OK && idleAt > system.Ready && op.Return.Time < system.Quiet {
+			all = append(all, OperationTime{IdleAt: idleAt, Call: op.Invoke.Time, Return: op.Return.Time})
+		}
+	}
+	return all
 }
 
 // idleBefore returns the middle between an operation's call and the latest call or return before it.

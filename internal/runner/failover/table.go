@@ -114,7 +114,7 @@ func (t *Table) Cases() []Case {
 // casesOf returns the cases of one takedown. offset makes different takedowns begin with different choices.
 func (t *Table) casesOf(d fault.Takedown, offset int) []Case {
 	if d.IsLong {
-		return t.longCases(d)
+		return t.longCases(d, offset)
 	}
 	moments := []Moment{AfterResponse, AtMessage, WhileIdle, AtSync}
 	followUps := []FollowUp{VictimInCatchUp, FurtherFailovers, OtherInCatchUp, OtherInTakeover}
@@ -134,12 +134,18 @@ func (t *Table) casesOf(d fault.Takedown, offset int) []Case {
 }
 
 // longCases returns the cases whose run grows to fit an outage of minutes.
-func (t *Table) longCases(d fault.Takedown) (cases []Case) {
+func (t *Table) longCases(d fault.Takedown, offset int) (cases []Case) {
 	if !t.system.CanResize {
 		return nil
 	}
+	operations := 1
+	if t.system.HasListedOperations { // each of them leaves another state behind
+		operations = len(t.moments)
+	}
 	for _, followUp := range []FollowUp{Heal, FurtherFailovers} {
-		cases = t.appendCase(cases, d, t.situation(d, AfterResponse, ForMinutes, followUp), 0, d.For.Max)
+		for i := range operations {
+			cases = t.appendCase(cases, d, t.situation(d, AfterResponse, ForMinutes, followUp), (i+offset)%operations, d.For.Max)
+		}
 	}
 	return cases
 }

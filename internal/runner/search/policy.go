@@ -138,8 +138,23 @@ func (t *systemTable) restOfFailovers(s *Settings) []row {
 func InRounds(s Settings, usual time.Duration, own Trials) *Plan {
 	s.hasRounds = true
 	t := newSystemTable(&s, usual, 90)
-	return t.plan(append(inRounds(&trials{own, s.Enumerates}, t.sites), t.seeds, t.lateSites)...)
+	p := t.plan()
+	p.moreRows = func() []row { // the first seed shows whether the system has replicas
+		sites, failovers := t.sites, row{strategy: t.failovers, most: s.Seeds, least: t.sites.least}
+		if t.failovers.applies() && !t.failovers.cluster().isLeftOut {
+			failovers.percent, sites.percent = failoverPercent, sites.percent-failoverPercent
+			p.enumerated, sites.until = sites.percent, sites.until/time.Duration(t.percent)*time.Duration(sites.percent)
+		}
+		if s.For > 0 {
+			failovers.asked, failovers.until = unlimited, t.sites.until
+		}
+		return slices.Concat(inRounds(&trials{own, s.Enumerates}, sites), []row{failovers, t.seeds, t.lateSites}, t.restOfFailovers(&s))
+	}
+	return p
 }
+
+// failoverPercent is the share of the budget that the rounds leave to the failovers.
+const failoverPercent = 20
 
 // systemTable has the rows that the plans of all systems share.
 type systemTable struct {

@@ -21,6 +21,7 @@ type Client struct {
 	System      *system.System
 	history     *faultline.Client
 	Subscribers subscriber.Group // nil until the client has begun
+	Router      Router
 
 	Session      script.Session
 	OtherSession *script.Session // of the first side, after a step has raced with itself; may be nil
@@ -46,6 +47,9 @@ func New(m *model.Model, s *system.System) *Client {
 func (c *Client) Begin(history *faultline.Client) {
 	c.history = history
 	time.Sleep(system.Moment) // a server without a probe starts meanwhile
+	if wait := c.Model.Election.Wait; wait > 0 && c.System.KnowsElections() {
+		time.Sleep(wait)
+	}
 	c.System.Begin()
 	c.Pools = c.System.Pools
 	c.Subscribers = subscriber.NewGroup(c.Streams, c.Model, c.System, c.Session)
@@ -53,7 +57,9 @@ func (c *Client) Begin(history *faultline.Client) {
 
 // Send sends a step, and remembers what it saves.
 func (c *Client) Send(step int) *script.Answer {
+	c.Router.mayMeetElection = !c.Router.isServing
 	got := c.SendFrom(c.Session, step, 0)
+	c.Router.mayMeetElection = false
 	if c.signsInAgain(got) {
 		got = c.SendFrom(c.Session, step, 0)
 	}
@@ -82,6 +88,7 @@ func (c *Client) SendFrom(s script.Session, step, replica int) *script.Answer {
 		got.Demand(c.Model.Steps[step].Marks)
 	}
 	got.IsAsListed = c.Model.Spec.Steps[step].EndsAsListed(&got.Answer)
+	c.Router.isServing = c.Router.isServing || !c.Steps[step].Prepares && c.Steps[step].Stream == nil
 	if got.OK() {
 		op.OK(nil)
 	} else {
@@ -104,13 +111,18 @@ func (c *Client) SendAll(steps []int) *script.Answer {
 // PauseAfter waits for the short background work of a step.
 func (c *Client) PauseAfter(step int) { time.Sleep(c.Model.Steps[step].Pause) }
 
-// Call sends a request. If no answer comes in time, it finds out where the request waits.
-func (c *Client) Call(a *script.Action, s script.Session, replica int) *script.Answer {
+// CallReplica sends a request to one replica, and to no other.
+func (c *Client) CallReplica(a *script.Action, s script.Session, replica int) *script.Answer {
+	return c.callWith(c.performerOf(a), a, s, replica)
+}
+
+// callWith lets do perform a request. If no answer comes in time, it finds out where the request waits.
+func (c *Client) callWith(do func(*script.Call) *script.Answer, a *script.Action, s script.Session, replica int) *script.Answer {
 	c.Subscribers.PassOnSession(s)
 	sent := c.System.Now()
 	c.calls++
 	defer func() { c.calls-- }()
-	got := a.CallWith(c.interruptible(c.performerOf(a)), s, max(replica, a.Replica), max(c.Timeout, c.Model.Timeout()))
+	got := a.CallWith(do, s, replica, max(c.Timeout, c.Model.Timeout()))
 	c.HasGivenUp = c.HasGivenUp || !got.IsServed()
 	if got.Reason == judge.TimedOut {
 		if wait, ok := c.System.RequestWaitingSince(sent); ok {

@@ -271,6 +271,8 @@ func (r *runner) build(w *faultline.World, parts *world.World) {
 		return
 	}
 	c.Transcribe(parts.Sim)
+	c.System.Replicas, c.System.Settle = c.ReplicaSets(), m.Settle
+	offerFailovers(c.System, !parts.Plan.HasRules())
 	if !parts.Plan.HasRules() {
 		setDefaultFaults(w, c.System)
 	}
@@ -282,6 +284,7 @@ func (r *runner) build(w *faultline.World, parts *world.World) {
 	}
 	if !r.hasLearned {
 		m.Rules, m.HasChecks, m.HasSequences = parts.Plan.Rules(), parts.Checks.Any(), parts.Services.CanSkipIDs()
+		m.HasReplicas = len(c.System.Replicas) > 0
 	}
 	r.arrangeStart(c)
 	c.System.SkipsRestart = r.skipsRestart
@@ -293,6 +296,7 @@ func (r *runner) build(w *faultline.World, parts *world.World) {
 			c.Report(&judge.Failure{Promise: "the customer stays up", Message: message})
 		}
 		c.Begin(history)
+		c.Spec.RestartsInTurn = c.System.RestartsInTurn()
 		system.InSimulator(func() { m.Weight = cmp.Or(m.Weight, c.System.Weight()) })
 		act()
 		r.isDone = true
@@ -333,6 +337,9 @@ func (r *runner) prepare(p *play.Player) (act func()) {
 	case isOfTrial:
 		p.System.Sim.ChoicePoint(a.Choice().Point).SettleOf(0, a.Choice().Of, 1)
 		plan.SetLengths(trial.PhasesOf(m, a.Trial))
+	case isFailover(plan):
+		prepareFailover(m, p.System)
+		return func() { p.Play(a, play.SendAroundOutage) }
 	case plan.Sites != nil:
 		plan.SetLengths(m.FaultPhase()+m.SlowJobTime(), m.Settle)
 	default:

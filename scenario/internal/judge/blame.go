@@ -11,7 +11,13 @@ import (
 
 // This file words a state that no serial run explains. It decides no verdict.
 
-const rightUntilRestart = "the state was right until the servers were restarted with SIGTERM"
+// rightUntilRestart is the last line of a failure that only a restart has shown.
+func (j *judge) rightUntilRestart() string {
+	if j.RestartsInTurn {
+		return "the state was right until the replicas were restarted with SIGTERM, one at a time"
+	}
+	return "the state was right until the servers were restarted with SIGTERM"
+}
 
 // blameState names the promise that a state breaks, by what has led up to that state.
 func (j *judge) blameState(at *Op) *Failure {
@@ -154,7 +160,7 @@ func (j *judge) notDurable(end Sequence, got *Reading, waited time.Duration, isA
 	got, wrong := j.wrongIn(got, end)
 	details := comparedWith("a run without faults", wrong)
 	if isAfterRestart {
-		details += "\n" + rightUntilRestart
+		details += "\n" + j.rightUntilRestart()
 	}
 	lost := j.lostStep(got, end.Extent())
 	blamed, field := j.culprit(lost, wrong, end.Extent())

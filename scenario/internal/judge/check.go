@@ -136,6 +136,6 @@ func (j *judge) compareAroundRestart(before, after *Reading) *Failure {
 		return nil
 	}
 	message := fmt.Sprintf("a restart replaces %v%s\n%s\nif each start may choose this value, add s.Ignore(%q)",
-		values[0].Field, comparedWith("the same run before the restart", values), rightUntilRestart, values[0].Field)
+		values[0].Field, comparedWith("the same run before the restart", values), j.rightUntilRestart(), values[0].Field)
 	return (&Failure{Promise: SurvivesRestart, Message: message}).about(after, values)
 }

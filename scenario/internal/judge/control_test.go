@@ -22,7 +22,7 @@ func TestCompleteStepComesFirst(t *testing.T) {
 		s, open, second := newSpec(nil), StepMove(0), StepMove(pay)
 		s.refer(Sequence{second, open}, read(halfPaid))
 		if c.problem != "" {
-			s.References[Need{Sequence{second, open}, Quick}.Key()].Answers()[0] = answer("pay", c.problem)
+			s.References[Need{Sequence: Sequence{second, open}, Depth: Quick}.Key()].Answers()[0] = answer("pay", c.problem)
 		}
 		h := &History{Name: "both", HasLeader: c.hasLeader}
 		h.Add(&Op{Move: open, Answer: answer("open", "")}, sent(answer("pay", c.problem)))

@@ -145,7 +145,7 @@ func TestBrokenReferenceIsNeverRight(t *testing.T) {
 }
 
 func TestOnlyADifferenceNeedsAThoroughReference(t *testing.T) {
-	thorough := Need{FirstSteps(2), Thorough}.Key()
+	thorough := Need{Sequence: FirstSteps(2), Depth: Thorough}.Key()
 	s := newSpec(func(s *Spec) { delete(s.References, thorough) })
 	want{}.verify(t, "a right state", Check(s, afterPaying(saw(read(paid)))))
 	if v := Check(s, afterPaying(saw(read(opened)))); v.Missing == nil || v.Missing.Key() != thorough {

@@ -42,6 +42,10 @@ type Spec struct {
 	// Dated has the fields that vary only with the date. They are compared within SameDay.
 	Dated   []state.Field
 	SameDay Period
+
+	// These fields are about the current run.
+	RestartsInTurn bool          // a restart takes one replica at a time
+	Lateness       time.Duration // see [Need.Lateness]
 }
 
 // Period is a span of wall-clock time.
@@ -149,7 +153,10 @@ func decide(s *Spec, rule func(*judge) *Failure) Verdict {
 
 // reference returns how a sequence ends without faults. The result has no stages if that is not known.
 func (j *judge) reference(of Sequence, depth Depth) *Reference {
-	need := Need{j.Simplest(of), depth}
+	need := Need{Sequence: j.Simplest(of), Depth: depth}
+	if depth == Thorough {
+		need.Lateness = j.Lateness
+	}
 	key := need.Key()
 	ref := j.References[key]
 	switch {

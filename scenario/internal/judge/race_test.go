@@ -75,7 +75,7 @@ func TestBodiesOfResponses(t *testing.T) {
 		for side, end := range []string{stored, c.reversed} {
 			order := payTwice(side, 1-side)
 			s.refer(order, read(end))
-			copy(s.References[Need{order, Quick}.Key()].Answers()[pay:], []*Answer{usual[side], usual[1-side]})
+			copy(s.References[Need{Sequence: order, Depth: Quick}.Key()].Answers()[pay:], []*Answer{usual[side], usual[1-side]})
 		}
 		c.want.verify(t, name, Check(s, raceOf(c.got, usual[1], saw(read(stored)))))
 	}
@@ -86,7 +86,7 @@ func TestResponsesOfDifferentOrdersGetANote(t *testing.T) {
 	for _, hasReplicas := range []bool{false, true} {
 		s := newSpec(func(s *Spec) { s.Steps[pay].Saves, s.Steps[pay].HasReplicas = nil, hasReplicas })
 		for _, order := range []Sequence{payTwice(0, 1), payTwice(1, 0), Repeating(pay)} {
-			copy(s.References[Need{order, Quick}.Key()].Answers()[pay:], []*Answer{count(1), count(2)})
+			copy(s.References[Need{Sequence: order, Depth: Quick}.Key()].Answers()[pay:], []*Answer{count(1), count(2)})
 		}
 		for got, wantNote := range map[[2]int]bool{{1, 2}: false, {2, 1}: false, {1, 1}: true, {2, 2}: true} {
 			v := Check(s, raceOf(count(got[0]), count(got[1]), saw(read(paidTwice))))

@@ -21,6 +21,7 @@ const (
 // Sample is the record of one reference run.
 type Sample struct {
 	Pace     Pace
+	Lateness time.Duration // of the last step, at the pace Late
 	Answers  []*Answer     // in the order in which the steps were sent
 	SentBy   time.Duration // the age at which the last step had its answer
 	Readings []*Reading    // after the last step; there are several if the state may still change

@@ -115,11 +115,16 @@ const (
 type Need struct {
 	Sequence
 	Depth Depth
+	// Lateness is how long an outage has delayed a step, if the usual late run does not reach that far. Otherwise it is 0.
+	Lateness time.Duration
 }
 
 // Key returns the key in [Spec.References].
 func (n Need) Key() string {
 	key := strconv.AppendInt(nil, int64(n.Depth), 10)
+	if n.Lateness > 0 {
+		key = fmt.Append(key, " late by ", n.Lateness)
+	}
 	for _, m := range n.Sequence {
 		if key = append(key, ' '); m == StepMove(m.Index) {
 			key = strconv.AppendInt(key, int64(m.Index), 10)

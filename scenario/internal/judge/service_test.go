@@ -90,7 +90,7 @@ func (s *Spec) refer(of Sequence, readings ...*Reading) {
 		sample.Answers = append(sample.Answers, receipt(strconv.Itoa(n)))
 	}
 	ref := NewReference(s, of, state.NewMask(nil), []*state.State{read(empty).State, read(opened).State}, []*Sample{sample})
-	s.References[Need{of, Quick}.Key()], s.References[Need{of, Thorough}.Key()] = ref, ref
+	s.References[Need{Sequence: of, Depth: Quick}.Key()], s.References[Need{Sequence: of, Depth: Thorough}.Key()] = ref, ref
 }
 
 // newSpec returns the spec of the service. edit may be nil.
@@ -147,7 +147,7 @@ func (w want) verify(t *testing.T, name string, v Verdict) {
 
 // endsWith sets the response to the last step of a sequence.
 func (s *Spec) endsWith(of Sequence, got *Answer) {
-	answers := s.References[Need{of, Quick}.Key()].Answers()
+	answers := s.References[Need{Sequence: of, Depth: Quick}.Key()].Answers()
 	answers[len(answers)-1] = got
 }
 

@@ -92,7 +92,7 @@ func Upgraded(s *Spec, u *Upgrade, quick, thorough *Releases) Verdict {
 		case u.Outage != nil:
 			return j.notReady(u)
 		case thorough == nil:
-			j.verdict.Missing = &Need{InOrder(u.Steps...), Thorough}
+			j.verdict.Missing = &Need{Sequence: InOrder(u.Steps...), Depth: Thorough}
 			return nil
 		}
 		j.verdict.Used = []string{thorough.Key}

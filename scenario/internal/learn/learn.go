@@ -34,7 +34,7 @@ type learner struct {
 func Model(m *model.Model, references *reference.Runner) error {
 	l := &learner{Model: m, references: references, shifted: stepwiseRun{readsEarly: true, lingers: true}}
 	for _, stage := range []func() error{
-		l.learnReads, l.learnStreams, l.tryRequests, l.learnPace, l.learnStates, l.checkReads, l.checkVisible,
+		l.learnElection, l.learnReads, l.learnStreams, l.tryRequests, l.learnPace, l.learnStates, l.checkReads, l.checkVisible,
 		l.learnTraffic, l.checkSecondReplica, l.learnJobs, l.learnMarks,
 	} {
 		if err := stage(); err != nil || l.Failure != nil {

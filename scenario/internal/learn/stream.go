@@ -155,9 +155,8 @@ func delayByStreams(c *client.Client) time.Duration {
 		s.Leave()
 	}
 	time.Sleep(c.Model.Settle)
-	signaled := c.System.Now()
 	c.System.Restart()
-	return (c.Model.AfterRestart.Stops - (c.System.Now() - signaled)).Round(time.Second)
+	return (c.Model.AfterRestart.Exits - c.System.LongestStop).Round(time.Second)
 }
 
 // sendSlowly sends steps whose pauses are not known yet.

@@ -92,7 +92,7 @@ func observeRestart(c *client.Client) *model.Restart {
 	began, isBack := c.System.Now(), false
 	var r model.Restart
 	c.System.Poll(system.Limit{Length: c.Model.LeaseTime(), Events: system.EventsToWatch}, func() bool {
-		r, isBack = model.Restart{Stops: began - signaled, Takes: c.System.Now() - began}, true
+		r, isBack = model.Restart{Stops: began - signaled, Exits: c.System.LongestStop, Takes: c.System.Now() - began}, true
 		for _, read := range c.Reads {
 			got := c.Call(read, c.Session, 0)
 			isBack = isBack && !got.ShowsOutage() && (got.Problem != judge.AnError || got.IsDeclined())

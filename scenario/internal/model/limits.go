@@ -35,7 +35,7 @@ func (m *Model) Limits(impossible []string) []string {
 		ListOf("Allow names fields that no run without faults has", m.UnknownFields),
 		ListOf("SIGTERM counts as a kill for these programs, because they do not handle it", m.serversWithoutHandler()),
 	)
-	lines = append(lines, m.limitsOfStreams()...)
+	lines = slices.Concat(lines, m.limitsOfStreams(), m.limitsOfReplicas())
 	if m.FailedRestart != nil {
 		lines = append(lines, "not tried: shutdowns beside steps and jobs, and clean restarts, because a restart without faults fails")
 	}

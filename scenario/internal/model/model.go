@@ -40,6 +40,8 @@ type Model struct {
 	SecondReplicas []string // for each read that is a Go function, the other node that it can reach
 	Routes         []string // the routes of fakes that have a list of their own, such as "pay.example.com/charges"
 	Starts         Starts
+	HasReplicas    bool // see system.System.Replicas
+	Election       Election
 	HeldAtRest     judge.Held      // what the servers keep without any fault
 	ReusesStart    bool            // most runs begin from the disks of a first start
 	Servers        []system.Server // may get SIGTERM
@@ -201,7 +203,7 @@ func (m *Model) LimitOf(length time.Duration) system.Limit {
 
 // FaultPhase returns how long faults strike. They go on after the steps, so that timeouts of a few seconds can fire.
 func (m *Model) FaultPhase() time.Duration {
-	return max(m.LengthOf(judge.FirstSteps(len(m.Steps)))+6*time.Second, m.leastFaults)
+	return max(m.Election.Wait+m.LengthOf(judge.FirstSteps(len(m.Steps)))+6*time.Second, m.leastFaults)
 }
 
 // LengthOf returns about how long a sequence takes.

@@ -9,7 +9,6 @@ import (
 	"github.com/hmdsefi/faultline/scenario/internal/judge"
 	"github.com/hmdsefi/faultline/scenario/internal/script"
 	"github.com/hmdsefi/faultline/scenario/internal/state"
-	"github.com/hmdsefi/faultline/scenario/internal/system"
 )
 
 // Usage is what a request was seen to make the servers do.
@@ -35,6 +34,7 @@ type Read struct {
 // Restart is what a client meets after a clean restart.
 type Restart struct {
 	Stops     time.Duration    // until the servers have started again
+	Exits     time.Duration    // the longest time from a SIGTERM to its exit
 	Takes     time.Duration    // from then until they answer
 	SignedOut []*script.Answer // to the reads whose session is gone
 }
@@ -44,7 +44,7 @@ func (m *Model) TimeToExit() time.Duration {
 	if m.AfterRestart == nil {
 		return 0
 	}
-	return m.AfterRestart.Stops - system.Moment // A restart ends with that pause.
+	return m.AfterRestart.Exits
 }
 
 // RichestState returns the number of steps after which some reads succeed, and show the most. The last steps often delete

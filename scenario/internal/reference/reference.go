@@ -1,6 +1,7 @@
 package reference
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -50,6 +51,13 @@ func (r *Runner) ReferenceOf(need judge.Need) *judge.Reference {
 			break
 		}
 	}
+	if need.Lateness > 0 {
+		samples = append(samples, ObserveOnce(r, "late sample of "+key, m.ReferenceWork[key], func() *judge.Sample {
+			w := &Watch{Sample: judge.Sample{Pace: judge.Late, Lateness: need.Lateness}}
+			r.fillSample(w, need.Sequence, Variation{Number: ModelRuns + len(paces)}, m.RestTime(need.Sequence))
+			return &w.Sample
+		}))
+	}
 	m.Spec.References[key] = judge.NewReference(&m.Spec, need.Sequence, m.Mask, m.StatesBeforeExpiry(need.Sequence), samples)
 	return m.Spec.References[key]
 }
@@ -68,6 +76,7 @@ func (r *Runner) Sample(of judge.Sequence, v Variation, pace judge.Pace, restTim
 
 func (r *Runner) fillSample(w *Watch, of judge.Sequence, v Variation, restTime time.Duration) {
 	pace := w.Pace
+	w.Lateness = cmp.Or(w.Lateness, r.model.Lateness())
 	x := r.Observe(v, func(c *client.Client) {
 		SendSequence(c, &w.Sample, of)
 		if pace == judge.Unfinished {
@@ -77,7 +86,7 @@ func (r *Runner) fillSample(w *Watch, of judge.Sequence, v Variation, restTime t
 		time.Sleep(c.Model.Settle + time.Duration(v.Number%2)*Lingering)
 		w.Readings = append(w.Readings, c.Read())
 		if pace == judge.Late {
-			restTime = max(restTime, c.Model.Lateness()+judge.Covered)
+			restTime = max(restTime, w.Lateness+judge.Covered)
 		}
 		w.follow(c, system.ForAsLongAs(restTime))
 		for n, step := range of.Steps() { // a refusal may have kept a lock that no read needs
@@ -116,7 +125,7 @@ func SendSequence(c *client.Client, s *judge.Sample, of judge.Sequence) {
 	for n, move := range of {
 		isLast := n == len(of)-1
 		if pace == judge.Late && isLast {
-			time.Sleep(c.Model.Lateness())
+			time.Sleep(s.Lateness)
 		}
 		got := makeMove(c, move)
 		if s.SentBy = c.System.Age(); got == nil {

@@ -1,6 +1,30 @@
 package script
 
-import "net/url"
+import (
+	"net/http"
+	"net/url"
+)
+
+// Hosts returns the host of each replica, without its port.
+func (api *API) Hosts() (hosts []string) {
+	for _, address := range api.Replicas {
+		host := ""
+		if base, err := url.Parse(address); err == nil { // Scenario.HTTP reports the error.
+			host = base.Hostname()
+		}
+		hosts = append(hosts, host)
+	}
+	return hosts
+}
+
+// PointsToAnotherHost reports whether a response redirects its request to the same path on another host.
+func (a *Answer) PointsToAnotherHost() bool {
+	if a.Status < http.StatusMultipleChoices || a.Status >= http.StatusBadRequest || a.url == nil {
+		return false
+	}
+	link, err := a.url.Parse(a.Header.Get("Location"))
+	return err == nil && link.Host != a.url.Host && link.Path == a.url.Path
+}
 
 // addReplicasOfAPIs lets each read of an API go to all its replicas.
 func (s *Scenario) addReplicasOfAPIs() {

@@ -28,6 +28,10 @@ type System struct {
 	*world.World
 	Upgrade *deployment.Deployment
 
+	Replicas    [][]string    // has the names of the servers that can replace each other
+	Settle      time.Duration // how long a replica may need to catch up
+	LongestStop time.Duration // of the servers, in the latest restart
+
 	began      time.Duration // when the client began
 	firstBoots []int         // at that time
 
@@ -101,16 +105,6 @@ func (s *System) AnnounceRead(name, replica string) {
 			fact.Replica.Add(sim, replica)
 		}
 	})
-}
-
-// Restart stops and starts the servers that the test's faults may restart. It reports whether there are any.
-func (s *System) Restart() bool {
-	if s.SkipsRestart {
-		return false
-	}
-	s.InEvent(func(done func()) { s.hasRestarted = s.Machines.Injector.RestartCleanly(s.Plan.Rules(), done) })
-	time.Sleep(Moment)
-	return s.hasRestarted
 }
 
 // EndDeadSessions lets the services notice the clients that have lost their power. PostgreSQL keeps the locks of such

@@ -149,7 +149,7 @@ func PhasesOf(m *model.Model, t *Trial) (faults, quiet time.Duration) {
 	if t.IsPair() {
 		steps[1] = t.Sides[1].Index
 	}
-	faults = m.LengthOf(t.Sequence().Then(judge.InOrder(steps[:]...)...)) + t.ExtraTime.Round(time.Second) + 2*time.Second
+	faults = m.Election.Wait + m.LengthOf(t.Sequence().Then(judge.InOrder(steps[:]...)...)) + t.ExtraTime.Round(time.Second) + 2*time.Second
 	if m.HasChecks {
 		return faults, m.Settle
 	}

@@ -23,7 +23,7 @@ func (u *Upgrade) Prepare(p *play.Player) (act func()) {
 			p.System.Sim.ChoicePoint(made.Point).SettleOf(0, made.Of, 1)
 		}
 	}
-	length := m.LengthOf(judge.FirstSteps(len(m.Steps))) + downtime + m.Settle
+	length := m.Election.Wait + m.LengthOf(judge.FirstSteps(len(m.Steps))) + downtime + m.Settle
 	if u.rolls {
 		length += downtime + m.Settle
 	}

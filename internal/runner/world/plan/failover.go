@@ -21,6 +21,9 @@ func (p *Plan) takedowns() []fault.Takedown {
 	if cmp.Or(p.Quiet, p.End)-p.Ready < time.Millisecond { // the shortest outage
 		return nil
 	}
+	if p.Takedowns != nil {
+		return p.Takedowns()
+	}
 	return p.injector.Takedowns(p.rules)
 }
 
@@ -34,5 +37,7 @@ func (p *Plan) failoverSystem() failover.System {
 		Quiet:      cmp.Or(p.Quiet, p.End),
 		CanResize:  p.Quiet > 0 && len(p.script) == 0,
 		MayOverlap: p.Unrestricted || len(failover.Servers(takedowns)) >= leastForTwoFaults,
+
+		HasListedOperations: p.HasListedOperations,
 	}
 }

@@ -55,6 +55,10 @@ type Source struct {
 type Plan struct {
 	// SparedAtStart has kinds of faults that the search does not try while the system starts.
 	SparedAtStart []fault.Kind
+	// Takedowns, unless it is nil, says what the search of failovers may do. Otherwise the rules say that.
+	Takedowns func() []fault.Takedown
+	// HasListedOperations is [failover.System.HasListedOperations].
+	HasListedOperations bool
 
 	Phases
 	Source

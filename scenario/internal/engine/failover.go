@@ -1,0 +1,56 @@
+package engine
+
+import (
+	"slices"
+	"time"
+
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/runner/choice"
+	"github.com/hmdsefi/faultline/internal/runner/world/plan"
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/scenario/internal/model"
+	"github.com/hmdsefi/faultline/scenario/internal/system"
+)
+
+// isFailover reports whether a run belongs to the search of failovers, or replays such a run.
+func isFailover(p *plan.Plan) bool {
+	isMark := func(c kernel.Choice) bool { return c.Point == choice.Failover }
+	return p.Failover != nil || p.Replay != nil && slices.ContainsFunc(p.Replay.Choices, isMark)
+}
+
+// prepareFailover marks the schedule of such a run, and sets its phases.
+func prepareFailover(m *model.Model, s *system.System) {
+	s.Sim.ChoicePoint(choice.Failover).Settle(0, 1)
+	switch planned := s.Plan.Failover; {
+	case planned == nil: // The schedule has the length.
+		s.Plan.SetLengths(time.Millisecond, m.Settle)
+	case planned.Phase == 0:
+		s.Plan.SetLengths(m.FailoverPhase(), m.Settle)
+	default: // The steps need their time, however short the outage is.
+		planned.Phase = max(planned.Phase, m.FaultPhase())
+		s.Plan.SetLengths(planned.Phase, m.Settle)
+	}
+}
+
+// offerFailovers tells the search of failovers what it may do. It takes away only replicas, because nothing replaces
+// another server.
+//
+// With the default faults, an outage may last for minutes, and a cut also takes away the services. That is where
+// replicas keep their leases.
+func offerFailovers(s *system.System, hasDefaultFaults bool) {
+	s.Plan.HasListedOperations = true
+	s.Plan.Takedowns = func() []fault.Takedown {
+		rules := s.Plan.Rules()
+		if hasDefaultFaults {
+			rules = slices.Concat(fault.LongOutages(), rules) // Those come first, because no seed has them.
+		}
+		replicas := slices.Concat(s.Replicas...)
+		list := slices.DeleteFunc(s.Machines.Injector.Takedowns(rules), func(t fault.Takedown) bool { return !slices.Contains(replicas, t.Victim) })
+		for i, t := range list {
+			if hasDefaultFaults && t.Fault.Kind == fault.Isolate && len(t.Fault.Peers) > 0 {
+				list[i].Fault.Peers = slices.Concat(t.Fault.Peers, s.Services.Names())
+			}
+		}
+		return list
+	}
+}

@@ -1,0 +1,88 @@
+package system
+
+import (
+	"slices"
+	"time"
+
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simnet"
+)
+
+// electionRevision is the first revision of schedules in which the client looks for a leader, and in which replicas
+// restart one at a time.
+const electionRevision = 5
+
+// KnowsElections reports whether the run has that revision.
+func (s *System) KnowsElections() bool { return s.Revision() >= electionRevision }
+
+// RestartsInTurn reports whether [System.Restart] takes one replica at a time.
+func (s *System) RestartsInTurn() bool { return len(s.Replicas) > 0 && s.KnowsElections() }
+
+// Restart stops and starts the servers that the test's faults may restart. It reports whether there are any.
+//
+// Replicas may keep their data only in each other's memory, so they restart one at a time. The first replica gets most
+// requests. It restarts last, with the servers that have no replicas, so that the next request meets a new process.
+func (s *System) Restart() bool {
+	if s.SkipsRestart {
+		return false
+	}
+	s.hasRestarted, s.LongestStop = false, 0
+	for turn := s.turns() - 1; turn >= 0; turn-- {
+		began, hasRestarted := s.Now(), false
+		hasTurn := func(n *kernel.Node) bool { return s.turnOf(n.Name()) == turn }
+		s.InEvent(func(done func()) {
+			hasRestarted = s.Machines.Injector.RestartSomeCleanly(s.Plan.Rules(), hasTurn, done)
+		})
+		s.hasRestarted, s.LongestStop = s.hasRestarted || hasRestarted, max(s.LongestStop, s.Now()-began)
+		if hasRestarted && turn > 0 {
+			time.Sleep(s.timeToRejoin())
+		}
+	}
+	time.Sleep(Moment)
+	return s.hasRestarted
+}
+
+// turns returns how many turns a restart has.
+func (s *System) turns() int {
+	most := 1
+	for _, set := range s.Replicas {
+		if s.RestartsInTurn() {
+			most = max(most, len(set))
+		}
+	}
+	return most
+}
+
+// turnOf returns the turn in which a server restarts. The turns count down to 0.
+func (s *System) turnOf(server string) int {
+	for _, set := range s.Replicas {
+		if i := slices.Index(set, server); i >= 0 && s.RestartsInTurn() {
+			return i
+		}
+	}
+	return 0
+}
+
+// timeToRejoin returns how long a replica needs to start, and to catch up if it talks to other replicas.
+func (s *System) timeToRejoin() (length time.Duration) {
+	joinsReplicas := func(l simnet.LinkStats) bool {
+		return l.From != l.To && slices.ContainsFunc(s.Replicas, func(set []string) bool {
+			return slices.Contains(set, l.From) && slices.Contains(set, l.To)
+		})
+	}
+	InSimulator(func() {
+		if length = s.Startup.First.Took() + Moment; slices.ContainsFunc(s.Machines.Net.Links(), joinsReplicas) {
+			length += s.Settle
+		}
+	})
+	return length
+}
+
+// IsAway reports whether a host is a node that is down or paused.
+func (s *System) IsAway(host string) (isAway bool) {
+	InSimulator(func() {
+		n := s.Sim.Node(host)
+		isAway = n != nil && (n.State() == kernel.Down || n.State() == kernel.Paused)
+	})
+	return isAway
+}
