@@ -19,6 +19,9 @@ type Event struct {
 
 func (e Event) String() string { return strings.TrimSpace(e.Name + " " + string(e.Data)) }
 
+// eventStream is the media type of server-sent events. EventSource accepts no other type, and services rely on that.
+const eventStream = "text/event-stream"
+
 // Prepare adds the headers with which a request asks for a stream. lastID may be empty.
 func Prepare(r *http.Request, lastID string) {
 	add := func(name, value string) {
@@ -30,11 +33,11 @@ func Prepare(r *http.Request, lastID string) {
 	if isWebSocket(r) {
 		add("Connection", "Upgrade")
 		add("Sec-WebSocket-Version", "13")
-		add("Sec-WebSocket-Key", handshakeKey)
+		add("Sec-WebSocket-Key", handshakeKey())
 		r.Header.Del("Sec-WebSocket-Extensions")
 		return
 	}
-	add("Accept", "text/event-stream, */*")
+	add("Accept", eventStream)
 	add("Last-Event-ID", lastID)
 }
 
@@ -56,7 +59,7 @@ func Read(r *http.Response, allows func(bytes int) bool, emit func(Event)) error
 	if socket, ok := r.Body.(io.Writer); ok && isWebSocket(r.Request) {
 		return readMessages(body, socket, emit)
 	}
-	if mediaType, _, _ := mime.ParseMediaType(r.Header.Get("Content-Type")); mediaType == "text/event-stream" {
+	if mediaType, _, _ := mime.ParseMediaType(r.Header.Get("Content-Type")); mediaType == eventStream {
 		return readLines(body, (&eventParser{emit: emit}).addLine)
 	}
 	return readLines(body, func(line string) {

@@ -3,19 +3,24 @@ package feed
 import (
 	"bytes"
 	"cmp"
+	"encoding/base64"
 	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"io"
 	"math"
+	"math/rand/v2"
 	"unicode/utf8"
 )
 
 // This file is the half of RFC 6455 that a client needs if it only listens.
 
-// handshakeKey is 16 bytes in base64. No cache sits between the client and the server, so one key
-// serves all connections.
-const handshakeKey = "ZmF1bHRsaW5lIHN0cmVhbQ=="
+// handshakeKey returns 16 random bytes in base64. A service may name each connection by its key.
+// The seed decides math/rand on the client's node. A draw from crypto/rand would change the service's own draws.
+func handshakeKey() string {
+	key := binary.BigEndian.AppendUint64(nil, rand.Uint64())
+	return base64.StdEncoding.EncodeToString(binary.BigEndian.AppendUint64(key, rand.Uint64()))
+}
 
 // The parts of a frame's first two bytes.
 const (

@@ -2,6 +2,7 @@ package script
 
 import (
 	"context"
+	"net/http"
 	"strings"
 
 	"github.com/hmdsefi/faultline/scenario/internal/feed"
@@ -74,16 +75,15 @@ func (s *Scenario) LastRequest() int {
 
 // receive is [Stream.receive] for an HTTP request.
 func (r *request) receive(conn *Connection) *Answer {
-	address, _ := r.address(conn.Call)
-	req, err := r.build(conn.Call, address)
-	if err != nil {
-		return Failed(judge.AnError, err.Error())
+	response, failure := r.subscribe(conn, "")
+	if failure == nil && response.StatusCode == http.StatusNotAcceptable && r.header["Accept"] == nil {
+		_ = response.Body.Close() // The stream has another format than server-sent events, such as lines of JSON.
+		response, failure = r.subscribe(conn, "*/*")
 	}
-	feed.Prepare(req, conn.lastID)
-	response, err := roundTrip(conn.Call, req)
-	if err != nil {
-		return Failed(judge.NoAnswer, err.Error()).as(disconnected)
+	if failure != nil {
+		return failure
 	}
+	conn.Call.record.receive(response.StatusCode, response.Header, nil)
 	body := response.Body
 	defer func() { _ = body.Close() }()
 	defer context.AfterFunc(conn.Call.Context, func() { _ = body.Close() })() // No context ends a WebSocket.
@@ -95,4 +95,22 @@ func (r *request) receive(conn *Connection) *Answer {
 	}
 	conn.open()
 	return answerOf("", conn.unlessCleanEnd(feed.Read(response, conn.count, conn.emit)))
+}
+
+// subscribe sends the request of a connection. accept replaces the usual header Accept, unless it is empty.
+func (r *request) subscribe(conn *Connection, accept string) (_ *http.Response, failure *Answer) {
+	address, _ := r.address(conn.Call)
+	req, err := r.build(conn.Call, address)
+	if err != nil {
+		return nil, Failed(judge.AnError, err.Error())
+	}
+	if accept != "" {
+		req.Header.Set("Accept", accept)
+	}
+	feed.Prepare(req, conn.lastID)
+	response, err := roundTrip(conn.Call, req)
+	if err != nil {
+		return nil, Failed(judge.NoAnswer, err.Error()).as(disconnected)
+	}
+	return response, nil
 }
