@@ -4,10 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/hmdsefi/faultline/internal/runner/sqlnode"
+	"github.com/hmdsefi/faultline/internal/sqltext"
 	"github.com/hmdsefi/faultline/services/mysql/internal/server"
 	"github.com/hmdsefi/faultline/services/mysql/internal/wire"
 )
@@ -30,6 +32,9 @@ func execAlone(p *server.Process, sql string) error {
 
 // applyScript runs a script in a session of its own.
 func applyScript(p *server.Process, database string, script sqlnode.Script) error {
+	if script.IsForClient { // the mysql client reads lines, whereas a migration tool sends a file as it is
+		script.SQL = strings.ReplaceAll(script.SQL, "\r\n", "\n")
+	}
 	return p.WithClient(database, func(c *server.Client) error { return runScript(p, c, script) })
 }
 
@@ -85,7 +90,34 @@ func runStatement(p *server.Process, c *server.Client, sql string) error {
 	if refusal, ok := errors.AsType[*wire.Error](err); ok && refusal.Number == wire.DatabaseExists {
 		return recreateDatabase(c, sql, refusal)
 	}
+	if err == nil && mayIgnoreOptions(sql) {
+		return applyIgnoredOptions(c, sql)
+	}
 	return explainRefusal(err, quoteSQL(sql))
+}
+
+// optionalDatabase matches a statement that the server skips if its database exists, although it has options for it.
+var optionalDatabase = regexp.MustCompile(`^CREATE (DATABASE|SCHEMA) IF NOT EXISTS .*\b(CHARACTER SET|CHARSET|COLLATE)\b`)
+
+func mayIgnoreOptions(sql string) bool {
+	return slices.ContainsFunc(sqltext.BareMySQL(sql), optionalDatabase.MatchString)
+}
+
+// applyIgnoredOptions repeats such a statement if only the database that faultline has created was in its way.
+func applyIgnoredOptions(c *server.Client, create string) error {
+	warnings, err := c.Query("SHOW WARNINGS")
+	if err != nil {
+		return err
+	}
+	for _, row := range warnings.Rows { // a level, a code and a message
+		if row[1] == strconv.Itoa(wire.DatabaseExists) {
+			note := &wire.Error{Number: wire.DatabaseExists, Message: row[2]}
+			if err := recreateDatabase(c, create, note); !errors.Is(err, note) {
+				return err
+			}
+		}
+	}
+	return nil
 }
 
 // recreateDatabase lets a script create its own database, which faultline has created before. That

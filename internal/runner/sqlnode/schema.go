@@ -44,7 +44,7 @@ func (o Sources) read() ([]Script, error) {
 		if err != nil {
 			return nil, fmt.Errorf("Options.Scripts: %w; name a file, relative to the test's package", err)
 		}
-		list = append(list, Script{Source: path, SQL: strings.TrimPrefix(string(sql), "\ufeff")})
+		list = append(list, Script{Source: path, SQL: strings.TrimPrefix(string(sql), "\ufeff"), IsForClient: true})
 	}
 	if o.Migrations == "" {
 		return list, nil

@@ -33,18 +33,22 @@ type migration struct {
 func readMigrations(dir string) (all []migration, _ error) {
 	scripts, err := sqlnode.Sources{Migrations: dir}.Read()
 	for _, s := range scripts {
-		m := migration{Script: s}
-		m.name, _ = filepath.Rel(dir, s.Source) // The file is below that directory.
-		if match := versioned.FindStringSubmatch(filepath.Base(m.name)); match != nil {
-			for part := range strings.SplitSeq(strings.ReplaceAll(match[1]+match[2], "_", "."), ".") {
-				n, _ := strconv.ParseUint(part, 10, 64) // The largest number stands for larger numbers.
-				m.version = append(m.version, n)
-			}
-			m.title = match[3]
-		}
-		all = append(all, m)
+		name, _ := filepath.Rel(dir, s.Source) // The file is below that directory.
+		all = append(all, newMigration(s, name))
 	}
 	return all, err
+}
+
+func newMigration(s services.Script, name string) migration {
+	m := migration{Script: s, name: name}
+	if match := versioned.FindStringSubmatch(filepath.Base(name)); match != nil {
+		for part := range strings.SplitSeq(strings.ReplaceAll(match[1]+match[2], "_", "."), ".") {
+			n, _ := strconv.ParseUint(part, 10, 64) // The largest number stands for larger numbers.
+			m.version = append(m.version, n)
+		}
+		m.title = match[3]
+	}
+	return m
 }
 
 func (m migration) hasNameOf(other migration) bool { return m.name == other.name }
@@ -78,7 +82,7 @@ func (m migration) origin(applied, all []migration) *migration {
 // conflict says why a tool that compares versions would skip or refuse a file, or returns "".
 func (m migration) conflict(applied, all []migration) string {
 	origin, twin := m.origin(applied, all), slices.IndexFunc(all, m.isTwinOf)
-	last := slices.MaxFunc(applied, func(a, b migration) int { return slices.Compare(a.version, b.version) })
+	last := latest(applied)
 	switch {
 	case m.version == nil:
 	case origin != nil && origin.version != nil && !m.hasVersionOf(*origin):
@@ -107,20 +111,33 @@ type migrationChanges struct {
 	// pending has the new files, even those with a conflict, so that the rest of the upgrade is tested.
 	pending   []services.Script
 	edited    []string // has the paths of applied files whose text has changed
+	ignored   []string // says for each file of the old release that its tool ignores it
 	conflicts []string
 }
 
 // migrationsBetween compares a directory of migrations with the directory of an old release.
 func migrationsBetween(oldDir, dir string) (c migrationChanges, _ error) {
-	applied, oldErr := readMigrations(oldDir)
+	shipped, oldErr := readMigrations(oldDir)
 	all, err := readMigrations(dir)
 	if err := errors.Join(oldErr, err); err != nil {
 		return c, err
 	}
+	t := toolOf(shipped)
+	applied := slices.DeleteFunc(slices.Clone(shipped), t.ignores)
+	if len(applied) == 0 { // The tool was guessed wrongly.
+		t, applied = nil, shipped
+	}
+	c.conflicts = t.missing(dir, applied, all)
 	// If a release has shipped two files with one number, its tool goes by names.
 	goesByNames := slices.ContainsFunc(applied, func(m migration) bool { return slices.ContainsFunc(applied, m.isTwinOf) })
 	for _, m := range all {
-		switch origin, name := m.origin(applied, all), filepath.Base(m.Source); {
+		// The old release of a run has had all its files, including those that its tool ignores.
+		origin, name := m.origin(shipped, all), filepath.Base(m.Source)
+		if origin != nil && t.ignores(*origin) && t.ignores(m) {
+			c.ignored = append(c.ignored, t.conflict(m))
+			continue
+		}
+		switch {
 		case origin != nil && origin.SQL == m.SQL:
 		case m.Source == filepath.Clean(dir), origin == nil && baseline.MatchString(name):
 			return c, fmt.Errorf("Options.Migrations: %s is a whole schema, and does not say how to upgrade the "+
@@ -132,10 +149,21 @@ func migrationsBetween(oldDir, dir string) (c migrationChanges, _ error) {
 			c.pending = append(c.pending, m.Script)
 		default:
 			c.edited = append(c.edited, m.Source)
+			if t != nil && t.hasChecksums && m.version != nil && !sameLines(origin.SQL, m.SQL) {
+				c.conflicts = append(c.conflicts, fmt.Sprintf("%s has changed since it was applied, so %s stops; restore it", m.Source, t.name))
+			}
 		}
-		if conflict := m.conflict(applied, all); conflict != "" && !goesByNames {
+		if conflict := t.conflict(m); conflict != "" && (origin == nil || !origin.hasNameOf(m)) {
+			c.conflicts = append(c.conflicts, conflict)
+		} else if conflict := m.conflict(applied, all); conflict != "" && !goesByNames {
 			c.conflicts = append(c.conflicts, conflict)
 		}
 	}
 	return c, nil
+}
+
+// sameLines reports whether two files differ only in their line ends, which no checksum of a tool includes.
+func sameLines(a, b string) bool {
+	withoutEnds := strings.NewReplacer("\r", "", "\n", "")
+	return withoutEnds.Replace(a) == withoutEnds.Replace(b)
 }

@@ -13,7 +13,7 @@ func TestMigrationsBetween(t *testing.T) {
 		dir := t.TempDir()
 		for file := range strings.FieldsSeq(files) {
 			name, sql, _ := strings.Cut(file, "=")
-			if err := os.WriteFile(filepath.Join(dir, name+".sql"), []byte(sql), 0o600); err != nil {
+			if err := os.WriteFile(filepath.Join(dir, name+".sql"), []byte(strings.ReplaceAll(sql, "~", " ")), 0o600); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -35,6 +35,23 @@ func TestMigrationsBetween(t *testing.T) {
 		{"1_t=a 2_u=b", "2_all=ab 3_v=c", "[c], 1 edited, []"},
 		{"2026_01=a 2026_02=b", "2026_01=a 2026_02=b 2026_03=c", "[c], 0 edited, []"},
 		{"3_v=c", "2_u=--migrate:up 3_v=c", "0 edited, []"},
+
+		// The rules of each tool
+		{"1_t.up=a 2_u.up=b", "1_t.up=a", "2_u.up.sql is applied and gone, so golang-migrate stops"},
+		{"1_t.up=a 2_u.up=b", "1_t.up=a 2_u.down=x", "[], 0 edited, []"},
+		{"1_t.up=a 2_u.up=b", "2_u.up=b 3_v.up=c", "[c], 0 edited, []"},
+		{"1_t.up=a", "1_t.up=a 2_u=b", "golang-migrate ignores"},
+		{"1_t.up=a seed=b", "1_t.up=a seed=b", "[], 0 edited, []"},
+		{"1_t.up=a 2_u=b", "1_t.up=a 2_u.up=b", "0 edited, []"},
+		{"1_t.up=a 2_u=b 3_v.up=c", "1_t.up=a 2_u.up=b 3_v.up=c", "2_u.up.sql is new, but 3_v.up.sql is already applied"},
+		{"1_t=--+goose~Up", "1_t=--+goose~Up 2_u=b", "goose refuses"},
+		{"1_t=--+goose~Up 2_u=--+goose~Up~b", "1_t=--+goose~Up", "[], 0 edited, []"},
+		{"1_t=--migrate:up", "1_t=--migrate:up u=--migrate:up~b", "dbmate ignores"},
+		{"1_t=--~+migrate~Up 2_u=--~+migrate~Up~b", "2_u=--~+migrate~Up~b", "so sql-migrate stops"},
+		{"V1__t=a", "V1__t=a V2_u=b", "Flyway ignores"},
+		{"V1__t=a", "V1__t=x", "has changed since it was applied, so Flyway stops"},
+		{"V1__t=a V2__u=b", "V2__u=b", "V1__t.sql is applied and gone"},
+		{"V1__t=a V2__u=b", "V1__t=a", "[], 0 edited, []"},
 	} {
 		changes, err := migrationsBetween(dirWith(c.old), dirWith(c.now))
 		var texts []string

@@ -35,6 +35,9 @@ func (d *Deployment) OldSchema(o services.Sources) (old services.Sources, pendin
 	for _, path := range changes.edited {
 		d.noteEdit(path)
 	}
+	for _, text := range changes.ignored {
+		d.note("%s; the test applies it anyway", text)
+	}
 	d.Conflicts = append(d.Conflicts, changes.conflicts...)
 	if len(changes.pending) > 0 {
 		d.note("no fault strikes the files of Options.Migrations; to test your tool's recovery, run it with Command.Job")

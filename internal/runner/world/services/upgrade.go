@@ -13,6 +13,8 @@ type Sources struct {
 type Script struct {
 	Source string // the file or the option that it comes from
 	SQL    string
+	// IsForClient says that it is a file of Options.Scripts, which users give to the server's own client.
+	IsForClient bool
 }
 
 // Refusal says that a SQL server has refused a statement.

@@ -1,0 +1,127 @@
+package deployment
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/hmdsefi/faultline/internal/runner/world/services"
+)
+
+// tool has the rules of a migration tool for the files of its directory.
+type tool struct {
+	name string
+	// One of these matches the names or the lines that only this tool uses. The other is nil.
+	signInName, signInText *regexp.Regexp
+
+	fileName *regexp.Regexp // the tool ignores other files
+	example  string         // of such a name
+	needsUp  string         // the tool refuses a file without this line, which signInText matches; may be empty
+
+	// needs reports whether the tool stops if an applied file is gone. It may be nil.
+	needs func(gone migration, applied, all []migration) bool
+	// hasChecksums says that the tool stops if an applied file has changed.
+	hasChecksums bool
+}
+
+var tools = []tool{
+	{
+		name:       "goose",
+		signInText: regexp.MustCompile(`(?im)^\s*--\s*\+goose\s+up`),
+		fileName:   regexp.MustCompile(`^\d+_.*\.sql$`),
+		example:    "00003_title.sql",
+		needsUp:    "-- +goose Up",
+	},
+	{
+		name:       "dbmate",
+		signInText: regexp.MustCompile(`(?m)^--\s*migrate:up`),
+		fileName:   regexp.MustCompile(`^\d+.*\.sql$`),
+		example:    "20260103_title.sql",
+		needsUp:    "-- migrate:up",
+	},
+	{
+		name:       "sql-migrate",
+		signInText: regexp.MustCompile(`(?m)^-- \+migrate Up`),
+		fileName:   regexp.MustCompile(`\.sql$`),
+		example:    "3_title.sql",
+		needsUp:    "-- +migrate Up",
+		needs:      func(migration, []migration, []migration) bool { return true },
+	},
+	{
+		name:       "golang-migrate",
+		signInName: regexp.MustCompile(`^\d+_.*\.up\.sql$`),
+		fileName:   regexp.MustCompile(`^\d+_.*\.up\.`),
+		example:    "000003_title.up.sql",
+		// The database stores only the last version.
+		needs: func(gone migration, applied, _ []migration) bool { return gone.hasVersionOf(latest(applied)) },
+	},
+	{
+		name:       "Flyway",
+		signInName: regexp.MustCompile(`^V\d[\d._]*__`),
+		fileName:   regexp.MustCompile(`^([VB]\d+([._]\d+)*(__.*)?|R__.*|(before|after)Migrate(__.*)?)\.sql$`),
+		example:    "V3__title.sql",
+		// It takes a version above all its files for the work of a newer release.
+		needs: func(gone migration, _, all []migration) bool {
+			return gone.version != nil && slices.Compare(gone.version, latest(all).version) < 0
+		},
+		hasChecksums: true,
+	},
+}
+
+// toolOf recognizes the tool of a release by most of its files. It returns nil if no tool fits.
+func toolOf(files []migration) *tool {
+	for i, t := range tools {
+		signed := 0
+		for _, m := range files {
+			if t.signInName != nil && t.signInName.MatchString(filepath.Base(m.name)) || t.signInText != nil && t.signInText.MatchString(m.SQL) {
+				signed++
+			}
+		}
+		if 2*signed >= len(files) {
+			return &tools[i]
+		}
+	}
+	return nil
+}
+
+func latest(files []migration) migration {
+	return slices.MaxFunc(files, func(a, b migration) int { return slices.Compare(a.version, b.version) })
+}
+
+// ignores reports whether the tool passes over a file. t may be nil.
+func (t *tool) ignores(m migration) bool {
+	return t != nil && !t.fileName.MatchString(filepath.Base(m.name))
+}
+
+// conflict says why the tool ignores or refuses a new file, or returns "". t may be nil.
+func (t *tool) conflict(m migration) string {
+	switch {
+	case t.ignores(m):
+		return fmt.Sprintf("%s ignores %s; name it like %s", t.name, m.Source, t.example)
+	case t != nil && t.needsUp != "" && !t.signInText.MatchString(m.SQL):
+		return fmt.Sprintf("%s refuses %s; begin it with the line %q", t.name, m.Source, t.needsUp)
+	}
+	return ""
+}
+
+// missing says for each applied file that is gone from dir why the tool stops. all are the files of dir. t may be nil.
+func (t *tool) missing(dir string, applied, all []migration) (conflicts []string) {
+	if t == nil || t.needs == nil {
+		return nil
+	}
+	entries, _ := os.ReadDir(dir) // its migrations have been read
+	for _, old := range applied {
+		remains := func(m migration) bool { return m.hasNameOf(old) || m.hasVersionOf(old) || m.SQL == old.SQL }
+		isItsDownFile := func(e os.DirEntry) bool { // golang-migrate is content with it
+			return strings.Contains(e.Name(), ".down.") && newMigration(services.Script{}, e.Name()).hasVersionOf(old)
+		}
+		if !slices.ContainsFunc(all, remains) && !slices.ContainsFunc(entries, isItsDownFile) && t.needs(old, applied, all) {
+			const format = "%s is applied and gone, so %s stops; restore it, and undo it in a new file"
+			conflicts = append(conflicts, fmt.Sprintf(format, filepath.Join(dir, old.name), t.name))
+		}
+	}
+	return conflicts
+}
