@@ -2,6 +2,7 @@
 package curl
 
 import (
+	"cmp"
 	"encoding/base64"
 	"fmt"
 	"net/http"
@@ -10,20 +11,33 @@ import (
 	"strings"
 
 	"github.com/hmdsefi/faultline/artifact"
-	"github.com/hmdsefi/faultline/human"
 )
 
-// AddCommands sets the command of each HTTP request. A request whose body was cut gets none,
-// because its command would send another request.
+// Call is an exchange, with what only its command needs.
+type Call struct {
+	artifact.Exchange
+	IsStream bool    // its response does not end
+	Saves    []Value // that its response has supplied
+
+	// Template is its request with a [Value.Marker] for each of Uses. It is nil if the request uses no value.
+	Template *artifact.Exchange
+	Uses     []Value
+	IsLink   bool // the target of the template begins with a marker, which stands for a link
+}
+
+// Exchanges returns the exchanges of some calls, with a command for each HTTP request. A request whose body was cut
+// gets none, because its command would send another request.
 //
 // $BASE_URL stands for the scheme and the host of the first request. Further hosts become
-// $BASE_URL_2 and so on, which default to $BASE_URL.
-func AddCommands(list []artifact.Exchange) {
+// $BASE_URL_2 and so on, which default to $BASE_URL. A saved value or a cookie becomes a variable, which
+// the command of its response sets.
+func Exchanges(calls []Call) (list []artifact.Exchange) {
 	var hosts []string
-	for i := range list {
-		e := &list[i]
-		address, err := url.Parse(e.URL)
-		if err != nil || e.Method == "" || e.Request.Cut > 0 {
+	var known variables
+	for i, c := range calls {
+		list = append(list, c.Exchange)
+		address, err := url.Parse(c.URL)
+		if err != nil || c.Method == "" || c.Request.Cut > 0 {
 			continue
 		}
 		if !slices.Contains(hosts, address.Host) {
@@ -33,44 +47,69 @@ func AddCommands(list []artifact.Exchange) {
 		if n := slices.Index(hosts, address.Host); n > 0 {
 			base = fmt.Sprintf("${BASE_URL_%d:-$BASE_URL}", n+1)
 		}
-		e.Curl = command(e, base, address.RequestURI())
+		list[i].Curl = known.command(&c, base)
+		known.add(&c, i)
 	}
+	for i := range list {
+		list[i].Curl = known.setBy(i, list[i].Curl)
+	}
+	return list
 }
 
-func command(e *artifact.Exchange, base, target string) string {
-	body := e.Request.Body
-	if e.Request.IsBase64 {
-		decoded, _ := base64.StdEncoding.DecodeString(body) // Payload.SetBody has encoded it
-		body = string(decoded)
+func (v variables) command(c *Call, base string) string {
+	template := cmp.Or(c.Template, &c.Exchange)
+	target := v.split(targetOf(&c.Exchange), targetOf(template), c.Uses)
+	if c.IsLink {
+		target = v.splitLink(targetOf(&c.Exchange), targetOf(template), c.Uses)
 	}
-	lines := []string{"curl " + flags(e, target) + " " + address(base, target)}
-	for _, line := range e.Request.Header {
-		if name, value, _ := strings.Cut(line, ": "); value == "" {
-			line = name + ";" // curl drops a header that ends in a colon
-		}
-		lines = append(lines, "-H "+word(line))
+	lines := []string{"curl " + flags(c, targetOf(&c.Exchange)) + " " + target.address(base)}
+	for _, line := range c.Request.Header {
+		lines = append(lines, "-H "+v.header(line, template.Request.Header, c.Uses).word())
 	}
-	if body != "" && !hasHeader(e, "Content-Type") {
+	body := bodyOf(&c.Exchange)
+	if body != "" && !hasHeader(&c.Exchange, "Content-Type") {
 		lines = append(lines, "-H Content-Type:") // otherwise curl calls the body a form
 	}
-	switch {
+	switch data := v.split(body, bodyOf(template), c.Uses); {
 	case body == "":
 	case isPlain(body):
-		lines = append(lines, "--data-raw "+word(body))
+		lines = append(lines, "--data-raw "+data.word())
 	default: // an argument can hold no NUL, and a page would not keep the other bytes
-		lines[0] = printf(body) + " |\n" + lines[0]
+		lines[0] = data.printf() + " |\n" + lines[0]
 		lines = append(lines, "--data-binary @-")
+	}
+	if c.IsStream { // the next commands must not wait for it
+		return strings.Join(lines, " \\\n  ") + " &"
 	}
 	return strings.Join(lines, " \\\n  ")
 }
 
-func flags(e *artifact.Exchange, target string) string {
-	text := "-i"
+func targetOf(e *artifact.Exchange) string {
+	address, err := url.Parse(e.URL)
+	if err != nil {
+		return ""
+	}
+	return address.RequestURI()
+}
+
+func bodyOf(e *artifact.Exchange) string {
+	if !e.Request.IsBase64 {
+		return e.Request.Body
+	}
+	decoded, _ := base64.StdEncoding.DecodeString(e.Request.Body) // Payload.SetBody has encoded it
+	return string(decoded)
+}
+
+func flags(c *Call, target string) string {
+	e, text := &c.Exchange, "-i"
 	switch {
 	case e.Method == http.MethodHead:
 		text = "-I"
 	case e.Method != http.MethodGet || e.Request.Body != "":
-		text += " -X " + word(e.Method)
+		text += " -X " + literal(e.Method).word()
+	}
+	if c.IsStream {
+		text += " --no-buffer --no-progress-meter --max-time 60"
 	}
 	if strings.ContainsAny(target, "[]{}") {
 		text += " --globoff"
@@ -87,43 +126,4 @@ func flags(e *artifact.Exchange, target string) string {
 func hasHeader(e *artifact.Exchange, name string) bool {
 	isIt := func(line string) bool { return strings.HasPrefix(line, name+":") }
 	return slices.ContainsFunc(e.Request.Header, isIt)
-}
-
-// address returns a word in which the shell expands only the base.
-func address(base, target string) string {
-	if isPlain(target) && !strings.ContainsAny(target, "\"$`\\!") {
-		return `"` + base + target + `"`
-	}
-	return `"` + base + `"` + word(target)
-}
-
-// isPlain reports whether a text can be shown and pasted as it is.
-func isPlain(text string) bool {
-	text = strings.ReplaceAll(text, "\n", "")
-	return artifact.Visible(text) == text && strings.ToValidUTF8(text, "") == text
-}
-
-func word(text string) string {
-	if isPlain(text) {
-		return human.ShellQuote(text)
-	}
-	return `"$(` + printf(text) + `)"`
-}
-
-// printf returns a command in printable ASCII that writes any bytes.
-func printf(text string) string {
-	var format strings.Builder
-	for _, c := range []byte(text) {
-		switch i := strings.IndexByte("\r\n\t\\", c); {
-		case i >= 0:
-			format.WriteString(`\` + `rnt\`[i:i+1])
-		case c == '%':
-			format.WriteString("%%")
-		case c < ' ' || c > '~':
-			fmt.Fprintf(&format, `\%03o`, c)
-		default:
-			format.WriteByte(c)
-		}
-	}
-	return "printf -- " + human.ShellQuote(format.String())
 }

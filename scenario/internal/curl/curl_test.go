@@ -13,20 +13,20 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 )
 
-func exchange(method, address, body string, header ...string) artifact.Exchange {
+func exchange(method, address, body string, header ...string) Call {
 	e := artifact.Exchange{Method: method, URL: address, Request: artifact.Payload{Header: header}}
 	e.Request.SetBody([]byte(body))
-	return e
+	return Call{Exchange: e}
 }
 
 func TestCommands(t *testing.T) {
-	list := []artifact.Exchange{
+	list := Exchanges([]Call{
 		exchange("POST", "http://a:80/orders", `{"n": 1}`, "Content-Type: application/json"),
 		exchange("GET", "http://b:80/orders?all", ""),
 		exchange("POST", "http://a:80/", strings.Repeat("x", artifact.MaxBody+1)),
-		{Name: "a Go function"},
-	}
-	AddCommands(list)
+		{Exchange: artifact.Exchange{Name: "a Go function"}},
+		{Exchange: exchange("GET", "http://a:80/events", "").Exchange, IsStream: true},
+	})
 	for i, want := range []string{
 		`curl -i -X POST "$BASE_URL/orders" \
   -H 'Content-Type: application/json' \
@@ -34,6 +34,7 @@ func TestCommands(t *testing.T) {
 		`curl -i "${BASE_URL_2:-$BASE_URL}/orders?all"`,
 		"",
 		"",
+		`curl -i --no-buffer --no-progress-meter --max-time 60 "$BASE_URL/events" &`,
 	} {
 		if list[i].Curl != want {
 			t.Errorf("got %q, want %q", list[i].Curl, want)
@@ -59,8 +60,7 @@ func TestCurlSendsTheSameRequest(t *testing.T) {
 		{method: "PUT", target: "/", body: "it's \"$HOME\"\n\\n\n"},
 		{method: "POST", target: "/", body: "--part\r\n100%s\x001\xff\\'\n"},
 	} {
-		list := []artifact.Exchange{exchange(want.method, "http://app"+want.target, want.body, "Note: "+want.note)}
-		AddCommands(list)
+		list := Exchanges([]Call{exchange(want.method, "http://app"+want.target, want.body, "Note: "+want.note)})
 		cmd := exec.Command("sh", "-c", list[0].Curl)
 		cmd.Env = []string{"BASE_URL=" + server.URL, "PATH=" + os.Getenv("PATH")}
 		if out, err := cmd.CombinedOutput(); err != nil {

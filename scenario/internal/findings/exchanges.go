@@ -9,27 +9,26 @@ import (
 )
 
 // Exchanges returns what a report shows of the requests of a run, with their curl commands.
-func Exchanges(all []artifact.Exchange) []artifact.Exchange {
+func Exchanges(all []curl.Call) []artifact.Exchange {
 	list := foldRepeats(all)
 	if gap := len(list) - artifact.MaxExchanges; gap > 0 { // the beginning has the setup, and the end the failure
 		const half = artifact.MaxExchanges / 2
 		list = slices.Concat(list[:half], list[half+gap:])
 		list[half].Gap = gap
 	}
-	curl.AddCommands(list)
-	return list
+	return curl.Exchanges(list)
 }
 
 // foldRepeats only counts a read that shows nothing new since the last step. The client sends many
 // such reads while it waits for a state.
-func foldRepeats(all []artifact.Exchange) (list []artifact.Exchange) {
+func foldRepeats(all []curl.Call) (list []curl.Call) {
 	latest := map[string]int{} // the index of each read since the last step
 	for _, e := range all {
 		i, isKnown := latest[e.Name]
 		switch {
 		case !e.IsRead:
 			clear(latest)
-		case isKnown && repeats(e, list[i]):
+		case isKnown && repeats(e.Exchange, list[i].Exchange):
 			list[i].Repeats++
 			continue
 		default:

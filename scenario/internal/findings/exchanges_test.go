@@ -4,16 +4,17 @@ import (
 	"testing"
 
 	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/scenario/internal/curl"
 )
 
 func TestExchanges(t *testing.T) {
-	var sent []artifact.Exchange
+	var sent []curl.Call
 	send := func(name, response string, times int) {
 		for range times {
 			now := artifact.Duration(len(sent))
 			e := artifact.Exchange{Name: name, IsRead: name == "read", Sent: now, Ended: now + 1}
 			e.Response.Body = response
-			sent = append(sent, e)
+			sent = append(sent, curl.Call{Exchange: e})
 		}
 	}
 	send("read", "old", 1)

@@ -52,7 +52,7 @@ func (a *Action) CallWith(do func(*Call) *Answer, s Session, replica int, timeou
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
 	began, done := time.Now(), make(chan *Answer, 1)
-	c := &Call{Context: ctx, Replica: replica, Session: s, record: a.transcript.begin(a)}
+	c := &Call{Context: ctx, Replica: replica, Session: s, record: a.transcript.begin(a, s, replica)}
 	go func() {
 		got := Failed("not sent", "") // if the function ends its goroutine
 		defer func() {

@@ -32,7 +32,7 @@ type request struct {
 }
 
 func (r *request) action() Action {
-	return Action{Name: r.method + " " + r.target, Place: r.place, Do: r.send, API: r.api}
+	return Action{Name: r.method + " " + r.target, Place: r.place, Do: r.send, API: r.api, request: r}
 }
 
 func (r *request) setBody(body string) {

@@ -58,6 +58,7 @@ type Action struct {
 	Replica     int
 	ReplicaName string
 
+	request    *request    // nil for a Go function
 	transcript *transcript // may be nil
 }
 

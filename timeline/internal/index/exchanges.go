@@ -37,8 +37,8 @@ func (p *page) exchanges(list []artifact.Exchange) {
 		p.printf("</details>\n")
 	}
 	p.printf(`<p class="quiet">Bodies are whole up to %d KiB. To send a request, set <code>BASE_URL</code>
-to the scheme and the host of your service. IDs and tokens come from the simulated run, so you may have to
-replace them. curl repeats neither the faults nor the timing of a race.</p>`, artifact.MaxBody>>10)
+to the scheme and the host of your service. Run the commands in order and in one shell, because a command
+saves IDs and cookies in variables for the later commands. That needs jq. curl repeats neither the faults nor the timing of a race.</p>`, artifact.MaxBody>>10)
 }
 
 func (p *page) exchange(e *artifact.Exchange) {

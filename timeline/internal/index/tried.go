@@ -54,6 +54,7 @@ func (p *page) remarks(heading, class string, list []artifact.Remark) {
 			p.text("details", strings.Join(r.Similar, "\n"))
 			p.printf("</details>")
 		}
+		p.command("Replay it", r.Replay)
 	}
 	p.printf("</ul>\n")
 }
