@@ -114,6 +114,7 @@ type CallSite struct {
 type Remark struct {
 	Text    string   `json:"text"`
 	Similar []string `json:"similar,omitempty"` // further remarks with the same cause
+	Replay  string   `json:"replay,omitempty"`  // repeats a run that shows the first remark, and saves its timeline
 }
 
 // Encode returns the content of [FindingsFile].

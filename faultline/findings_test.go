@@ -187,9 +187,26 @@ func TestRunWithOtherFaultsGetsAReport(t *testing.T) {
 	if len(all.Findings) != 1 || len(all.Findings[0].Related) != 1 {
 		t.Errorf("want one finding with one related failure:\n%s", o.text)
 	}
-	list := "FAULTLINE_RECHECK=" + filepath.Join(dir, recheck.FileName)
+	unchanged := "FAULTLINE_RECHECK=" + filepath.Join(dir, recheck.FileName)
+	runScenario(t, "two-causes", unchanged, "FIXED=both").wants(t, "finding 1: unclear: ", "the program has not changed")
+	list := afterAnEdit(t, dir)
 	runScenario(t, "two-causes", list, "FAULTLINE_SHRINK=off", "FIXED=first").wants(t, "finding 1: still there")
 	runScenarioArgs(t, "two-causes", []string{"-test.run=^TestScenario$"}, list, "FIXED=both").wants(t, "finding 1: fixed")
+}
+
+// afterAnEdit returns the setting that rechecks the findings in a directory as if another binary had found them.
+func afterAnEdit(t *testing.T, dir string) string {
+	t.Helper()
+	path := filepath.Join(dir, recheck.FileName)
+	list, err := recheck.Read(path)
+	if err == nil {
+		list.Program.Binary = "another"
+		err = list.Write(path)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return "FAULTLINE_RECHECK=" + path
 }
 
 func TestFailureOfARetryHasAResult(t *testing.T) {
@@ -206,7 +223,7 @@ func TestFailureOfARetryHasAResult(t *testing.T) {
 func TestRecheckFindsABugThatNeedsAnotherDraw(t *testing.T) {
 	t.Parallel()
 	_, dir := runWithBudget(t, "unlucky-draw", "UNLUCKY=0").findings(t)
-	list := "FAULTLINE_RECHECK=" + filepath.Join(dir, recheck.FileName)
+	list := afterAnEdit(t, dir)
 	runScenario(t, "unlucky-draw", list, "FAULTLINE_SHRINK=off", "UNLUCKY=1").
 		wants(t, "finding 1: still there: it fails with other draws")
 	fixed := runScenarioArgs(t, "unlucky-draw", []string{"-test.run=^TestScenario$", "-test.v"}, list, "UNLUCKY=none")

@@ -10,7 +10,7 @@ import (
 // mostLookups is how many failed stats of one event the trace keeps.
 const mostLookups = 16
 
-// NoteNotFound tells a full trace that a stat of the running goroutine has found no file.
+// NoteNotFound tells a full trace that a stat or a removal of the running goroutine has found no file.
 func (p *Process) NoteNotFound(file string) {
 	if r := p.runtime; r.sim.Level() == kernel.LevelFull && !isInRename() {
 		lookup := fact.Lookup{Node: p.node.Name(), File: file, By: p.Actor(), For: p.Task(), At: Caller()}

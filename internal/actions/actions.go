@@ -8,7 +8,9 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
+	"sync"
 	"syscall"
 	"unicode"
 
@@ -67,6 +69,24 @@ func escapeProperty(text string) string {
 	return strings.NewReplacer(":", "%3A", ",", "%2C").Replace(escapeMessage(text))
 }
 
+// commandStart matches the start of a line that is a command. A carriage return ends a line too.
+var commandStart = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`(?m)((?:^|\r)[\s\v\x{85}\pZ]*)::`) })
+
+// WithoutCommands returns a text in which the runner of a job finds no command. The text must begin a line.
+// bracket replaces the bracket of the older syntax, which counts anywhere in a line.
+func WithoutCommands(text, bracket string) string {
+	return strings.ReplaceAll(commandStart().ReplaceAllString(text, `$1\::`), "##[", "##"+bracket)
+}
+
+// Defuse is [WithoutCommands] for the log of a test. Outside of a job it returns the text as it is.
+// All output that can have the words of a user or a program must pass through it.
+func Defuse(text string) string {
+	if Current() == nil {
+		return text
+	}
+	return WithoutCommands(text, `\[`)
+}
+
 // Annotate writes the commands that mark the line of each finding. w is the job's output.
 func (j *Job) Annotate(w io.Writer, findings []Finding) {
 	for _, f := range findings {
@@ -81,8 +101,9 @@ func (j *Job) Annotate(w io.Writer, findings []Finding) {
 
 // GitHub drops the whole summary of a step if it exceeds 1 MiB, so the details are limited.
 const (
-	mostDetailed   = 20   // findings
-	longestDetails = 6000 // characters
+	mostDetailed   = 20             // findings
+	longestDetails = 6000           // characters
+	largestSummary = 1<<20 - 64<<10 // bytes; other tests may append at the same time
 )
 
 // Summarize appends a section to the job's summary. The footer is plain text, and may be empty.
@@ -94,8 +115,16 @@ func (j *Job) Summarize(heading string, findings []Finding, footer string) error
 	if err != nil {
 		return err
 	}
+	info, err := file.Stat()
+	if err != nil {
+		return errors.Join(err, file.Close())
+	}
 	// The tests of other packages append to the same file, so this must be a single write.
-	_, err = file.WriteString(j.markdown(heading, findings, footer))
+	text := j.markdown(heading, findings, footer)
+	if info.Size()+int64(len(text)) > largestSummary {
+		text = j.markdown(heading+" (the summary is full, so see the log)", nil, "")
+	}
+	_, err = file.WriteString(text)
 	return errors.Join(err, file.Close())
 }
 

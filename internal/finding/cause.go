@@ -35,6 +35,12 @@ type Cause struct {
 	Outage   string // without values; beside unsynced files, it means that they are corrupt
 	Error    string // the program's own error in that outage; an entry without it covers all errors
 	Exit     string // where the program gives up in that outage; may be empty
+	// Harmed has the requests that suffer in that outage, with their responses. It is set if the outage does not name them.
+	// An entry without it covers all requests.
+	Harmed []string
+	// During has the requests that a fault or a rival has disturbed before that outage. It is set if only a response
+	// identifies the outage, because many bugs can break one page. An entry without it covers all requests.
+	During []string
 
 	Promise string
 	Also    []string // further promises of an entry, which the same finding breaks
@@ -52,6 +58,7 @@ type Cause struct {
 	// These fields only group failures. No entry has them, and they never make an entry cover more.
 	Damage     Damage
 	Places     []string // stand for the location; failures with a common place have the same location
+	Lines      []string // the two sides of that location; set only beside During
 	Race       string   // names the pair and its wrong outcome, whichever side was held up
 	HadSignal  bool     // SIGTERM was a side of its race
 	StaleAfter []string // has the writes that have left the cache behind a wrong field stale
@@ -111,7 +118,7 @@ func (c Cause) hasSymptomOf(other Cause) bool {
 	case !c.breaksLike(other) && !c.showsHalfOf(other):
 		return false
 	case c.Promise == clearsCaches: // no line is suspect if a line is missing, so the request stands for its handler
-		return overlap(c.requests(), other.requests()) && c.agreesInFields(other)
+		return overlap(c.Requests(), other.Requests()) && c.agreesInFields(other)
 	}
 	return agree(c.Steps, other.Steps) && c.agreesInFields(other)
 }
@@ -201,6 +208,17 @@ func (c Cause) Settles(symptoms Cause) bool {
 	return isMildest && c.Covers(symptoms)
 }
 
+// SharesDetailWith reports whether two failures of one check have a wrong field in common, or else a request or their outage.
+func (c Cause) SharesDetailWith(other Cause) bool {
+	switch {
+	case len(c.Fields) > 0 && len(other.Fields) > 0:
+		return overlap(c.Fields, other.Fields)
+	case len(c.During) > 0 && len(other.During) > 0:
+		return overlap(c.During, other.During)
+	}
+	return overlap(c.Requests(), other.Requests()) || overlap(c.Harmed, other.Harmed) || shared(c.Outage, other.Outage)
+}
+
 // IsKnown reports whether the cause is not the zero value.
 func (c Cause) IsKnown() bool { return c.Promise != "" || !c.IsOfFields() }
 
@@ -220,7 +238,8 @@ func (c Cause) fileNames() (names []string) {
 // BodyMark separates the request of a step from the digest of its body.
 const BodyMark = " @"
 
-func (c Cause) requests() (requests []string) {
+// Requests returns the steps without their bodies.
+func (c Cause) Requests() (requests []string) {
 	for _, step := range c.Steps {
 		request, _, _ := strings.Cut(step, BodyMark)
 		requests = append(requests, request)

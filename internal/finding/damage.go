@@ -34,5 +34,28 @@ func (d Damage) IsLike(other Damage) bool {
 	return d == other || isRace(d) && isRace(other)
 }
 
+// severity orders the kinds of harm: an error that passes, then lasting harm, and then a service that stays down.
+func (d Damage) severity() int {
+	switch d {
+	case DirtyRead, WrongResponse, ServerError, BadShutdown:
+		return 0
+	case Outage, FailedStart, Corruption:
+		return 2
+	default:
+		return 1
+	}
+}
+
+// Worst returns the index of the cause that heads a finding. It is the first with the worst harm. But a failure
+// that needs no fault is in the other runs too, so nothing else heads its finding.
+func Worst(group []Cause) (worst int) {
+	for i, c := range group {
+		if group[0].Trigger > NoFault && c.Damage.severity() > group[worst].Damage.severity() {
+			worst = i
+		}
+	}
+	return worst
+}
+
 // blocks reports whether something waits forever, or is never released.
 func (d Damage) blocks() bool { return d == Hung || d == Leaked || d == Deadlocked }

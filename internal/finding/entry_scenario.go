@@ -14,6 +14,7 @@ import (
 //	TEST | trigger: race | promise "are serial" | steps "PUT /a" | too-low "x in GET /a" "y in GET /a"
 //	TEST | trigger: race | root "database is locked on app"
 //	TEST | trigger: kill | outage "GET /a: #" | error "the index is damaged" | exit "log.Fatal(err) in func main()"
+//	TEST | trigger: shutdown | outage "the shutdown of signal.Notify(c) in func main()" | harms "POST /a gets 500"
 //	TEST | trigger: power loss | unsynced "shelf.db on app"
 
 const triggerField = "trigger: "
@@ -32,12 +33,23 @@ func (c Cause) Covers(other Cause) bool {
 		return !slices.ContainsFunc(other.Unsynced, func(lost File) bool {
 			return !slices.ContainsFunc(c.Unsynced, func(f File) bool { return f.IsName == lost.IsName })
 		})
-	case !includes(c.Allowed(other), other.Fields):
+	case !includes(c.Allowed(other), other.Fields), !permits(c.Harmed, other.Harmed), !permits(c.During, other.During):
 		return false
 	case c.Outage != "" || other.Outage != "": // an error can say little, so a race does not stand for a fault
 		return c.hasOutageOf(other) && (c.Trigger != Race || other.Trigger == Race)
 	}
 	return agree(c.Fields, other.Fields) && (c.hasPromise(other.Promise) || c.isAlwaysWrong())
+}
+
+// permits reports whether a list of an entry has all items of a failure. An entry without the list permits any items.
+func permits(listed, items []string) bool { return len(listed) == 0 || includes(listed, items) }
+
+// widened returns such a list with further items.
+func widened(listed, items []string) []string {
+	if len(listed) == 0 {
+		return nil
+	}
+	return union(listed, items)
 }
 
 // viewOf returns a failure in the form that it had when an entry was written.
@@ -51,14 +63,14 @@ func (c Cause) viewOf(failure Cause) Cause {
 func (c Cause) lacksFields() bool { return c.IsOfFields() && len(c.Fields) == 0 }
 
 // IsBroadFor reports whether an entry that covers a failure would also cover the opposite harm,
-// other fields, or another error of the program.
+// other fields, other requests, or another error of the program.
 func (c Cause) IsBroadFor(failure Cause) bool {
 	if c.Root != "" || len(c.Unsynced) > 0 {
 		return false
 	}
 	hasOpposite := func(d kernel.Deviation) bool { return d.How != Changed && c.leavesOpen(d) }
 	return c.lacksFields() && failure.HadNoFields || c.Error == "" && failure.Error != "" ||
-		slices.ContainsFunc(failure.Deviations, hasOpposite)
+		len(c.Harmed) == 0 && len(failure.Harmed) > 0 || slices.ContainsFunc(failure.Deviations, hasOpposite)
 }
 
 // With returns a cause that also covers another failure of its finding.
@@ -75,6 +87,7 @@ func (c Cause) With(other Cause) Cause {
 	if c.Trigger == other.Trigger {
 		c.Code = union(c.Code, other.Code)
 	}
+	c.Harmed, c.During = widened(c.Harmed, other.Harmed), widened(c.During, other.During)
 	c.Deviations = c.deviationsWith(other)
 	c.Fields = union(c.Fields, other.Fields)
 	return c
@@ -145,6 +158,8 @@ func (c Cause) Signature(test string) string {
 		if c.Exit != "" {
 			add("exit", c.Exit)
 		}
+		add("harms", c.Harmed...)
+		add("during", c.During...)
 		c.addFields(add)
 	default:
 		add("promise", c.Promise)
@@ -221,6 +236,10 @@ func ParseCause(signature string) (Cause, error) {
 			c.Error = strings.Join(values, " ")
 		case "exit":
 			c.Exit = strings.Join(values, " ")
+		case "harms":
+			c.Harmed = values
+		case "during":
+			c.During = values
 		case anyDirection:
 			c.Fields = union(c.Fields, values)
 		case Repeated, Extra, Missing, TooHigh, TooLow, Changed:

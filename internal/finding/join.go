@@ -16,8 +16,29 @@ func GroupCauses[T any](items []T, causeOf func(T) Cause) [][]T {
 		isBetter := func(other T) bool { return causeOf(other).Compare(c) < 0 && causeOf(other).Explains(c) }
 		return (c.isVague() || len(c.Unsynced) > 0) && slices.ContainsFunc(items, isBetter)
 	}
+	items, unsure := cutUnsureOutages(items, causeOf)
 	groups := Group(items, func(a, b T) bool { return causeOf(a).Joins(causeOf(b)) && !isLeaf(causeOf(a)) })
+	for _, item := range unsure {
+		takesIt := func(member T) bool { return causeOf(member).Joins(causeOf(item)) }
+		i := slices.IndexFunc(groups, func(group []T) bool { return slices.ContainsFunc(group, takesIt) })
+		groups[i] = append(groups[i], item)
+	}
 	return joinMissingDrain(joinDirections(groups, causeOf), causeOf)
+}
+
+// cutUnsureOutages sets apart the outages that do not show which request was disturbed, if another failure shows
+// that. Such an outage fits every bug that breaks the same page, so it must not join their findings.
+func cutUnsureOutages[T any](items []T, causeOf func(T) Cause) (sure, unsure []T) {
+	for _, item := range items {
+		c := causeOf(item)
+		showsIt := func(other T) bool { return len(causeOf(other).During) > 0 && causeOf(other).Joins(c) }
+		if c.IsBareOutage() && len(c.During) == 0 && slices.ContainsFunc(items, showsIt) {
+			unsure = append(unsure, item)
+		} else {
+			sure = append(sure, item)
+		}
+	}
+	return sure, unsure
 }
 
 // joinMissingDrain adds the writes that only a shutdown loses to the finding of a missing drain. A
@@ -59,10 +80,14 @@ func joinDirections[T any](groups [][]T, causeOf func(T) Cause) (joined [][]T) {
 }
 
 // Joins reports whether another failure belongs to the finding of a cause. Either it does the same
-// harm at the same location, or it has the same symptom.
+// harm at the same location, or it has the same symptom and no other origin.
 func (c Cause) Joins(other Cause) bool {
 	switch {
-	case c.hasLocationOf(other), c.hasSymptomOf(other):
+	case c.hasLocationOf(other):
+		return true
+	case c.hasOtherOriginThan(other):
+		return false
+	case c.hasSymptomOf(other):
 		return true
 	case c.Trigger == Race && other.Trigger == Race && shared(c.Outage, other.Outage) && !other.NeedsError():
 		return true // one race gets an error once, and another race makes the same error last
@@ -83,6 +108,22 @@ func (c Cause) Joins(other Cause) bool {
 	return isSameLoss && overlap(c.Steps, other.Steps) && overlap(c.Fields, other.Fields)
 }
 
+// IsBareOutage reports whether a fault or a race has led to an error response, and nothing else identifies the cause.
+func (c Cause) IsBareOutage() bool {
+	isBare := c.Root == "" && len(c.Unsynced) == 0 && (c.Error == "" || c.Error == NoError)
+	return isBare && c.Outage != "" && c.Trigger > NoFault && (c.Damage == Outage || c.Damage == ServerError)
+}
+
+// hasOtherOriginThan reports whether two such outages have nothing but their response in common.
+func (c Cause) hasOtherOriginThan(other Cause) bool {
+	if len(c.During) == 0 || len(other.During) == 0 || overlap(c.Lines, other.Lines) {
+		return false
+	}
+	// One bug fails after a fault at many lines, whereas a race has its two sides.
+	areLocatedRaces := c.Trigger == Race && other.Trigger == Race && len(c.Lines) > 0 && len(other.Lines) > 0
+	return areLocatedRaces || !overlap(c.During, other.During)
+}
+
 // hasLocationOf reports whether two failures do the same kind of harm at the same location. The
 // harm of one race depends on its rival, so races differ only in whether they block.
 func (c Cause) hasLocationOf(other Cause) bool {
@@ -100,6 +141,7 @@ func (c Cause) hasLocationOf(other Cause) bool {
 const (
 	damageKey   = "harm: "
 	placeKey    = "place: "
+	lineKey     = "line: "
 	noFieldsKey = "had no fields"
 )
 
@@ -112,6 +154,9 @@ func (c Cause) Evidence() string {
 	}
 	for _, place := range c.Places {
 		keys = append(keys, placeKey+place)
+	}
+	for _, line := range c.Lines {
+		keys = append(keys, lineKey+line)
 	}
 	if c.HadNoFields {
 		keys = append(keys, noFieldsKey)
@@ -126,6 +171,8 @@ func (c *Cause) AddEvidence(text string) {
 			c.Damage = Damage(damage)
 		} else if place, ok := strings.CutPrefix(key, placeKey); ok {
 			c.Places = append(c.Places, place)
+		} else if line, ok := strings.CutPrefix(key, lineKey); ok {
+			c.Lines = append(c.Lines, line)
 		} else if key == noFieldsKey {
 			c.HadNoFields = true
 		} else if key != "" {

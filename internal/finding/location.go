@@ -41,6 +41,8 @@ const (
 	Begins          Role = "start of the transaction"
 	LastCall        Role = "last call"
 	FailedStatement Role = "failed statement"
+	FailedAccess    Role = "failed access"
+	RivalsWrite     Role = "write of the rival"
 	HandlesSignal   Role = "signal handler"
 	Panics          Role = "panic"
 	Exits           Role = "exit"

@@ -34,6 +34,10 @@ type Result struct {
 	// These fields are set in a line that has the verdict on a finding. Its message is the reason.
 	Finding int    `json:"finding,omitempty"` // counts the findings of FAULTLINE_RECHECK from 1
 	Verdict string `json:"verdict,omitempty"`
+	// These fields name the failure that shows that the finding is still there. It need not be the failure in the report's row.
+	Harm  string `json:"harm,omitempty"`
+	Place string `json:"place,omitempty"`
+	Title string `json:"title,omitempty"`
 
 	// FewerFaults marks a further line of a seed. The seed has this failure without the faults of another finding.
 	FewerFaults bool `json:"fewer_faults,omitempty"`

@@ -55,6 +55,7 @@ type Suite struct {
 	WarnOnLeaks   bool   // a leak does not fail a test
 	WarnOnTiming  bool   // nor does a timing failure
 	Accept        bool   // new failures are recorded, and do not fail a test
+	Findings      []int  `json:",omitempty"` // only the findings with these numbers in a test's last report are recorded; nil for all
 	SimulatedOnly bool   // no test runs on the real machine
 	Since         string // a failure that also occurs at this revision does not fail a test; may be empty
 	Earlier       bool   // the binary is of that revision, and looks only for the failure in WantedFile

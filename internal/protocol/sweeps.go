@@ -1,7 +1,10 @@
 package protocol
 
 import (
+	"fmt"
 	"os"
+	"strconv"
+	"strings"
 
 	"github.com/hmdsefi/faultline/internal/actions"
 	"github.com/hmdsefi/faultline/internal/finding"
@@ -13,6 +16,7 @@ import (
 const (
 	sweepsVariable = Variable + "_SWEEPS" // holds Suite.Reports for such a test
 	acceptVariable = Variable + "_ACCEPT" // is set if Suite.Accept is
+	chosenVariable = Variable + "_CHOSEN" // holds Suite.Findings
 )
 
 // OwnSimulation is Outcome.NotSimulated of such a test.
@@ -52,7 +56,7 @@ type Review struct {
 func (s *Suite) ForSweeps() []string {
 	entries := []string{sweepsVariable + "=" + s.Reports}
 	if s.Accept && !s.Earlier {
-		entries = append(entries, acceptVariable+"=1")
+		entries = append(entries, acceptVariable+"=1", chosenVariable+"="+strings.Trim(fmt.Sprint(s.Findings), "[]"))
 	}
 	return entries
 }
@@ -62,6 +66,15 @@ func SweepsReport() bool { return os.Getenv(sweepsVariable) != "" }
 
 // SweepsAccept reports whether faultline test --accept has started this process.
 func SweepsAccept() bool { return os.Getenv(acceptVariable) != "" }
+
+// FindingsToAccept returns [Suite.Findings] in such a process.
+func FindingsToAccept() (numbers []int) {
+	for word := range strings.FieldsSeq(os.Getenv(chosenVariable)) {
+		n, _ := strconv.Atoi(word) // no finding has the number 0
+		numbers = append(numbers, n)
+	}
+	return numbers
+}
 
 // ReportToCommand tells faultline test of a sweep or of a failure. It does nothing under go test.
 func ReportToCommand(r Report) error {

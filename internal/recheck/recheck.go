@@ -25,7 +25,9 @@ type List struct {
 	Test    string `json:"test"`
 	// Invocation says how the test was run.
 	Invocation Invocation `json:"invocation"`
-	Findings   []Finding  `json:"findings"`
+	// Program is nil in the lists of older releases.
+	Program  *Program  `json:"program,omitempty"`
+	Findings []Finding `json:"findings"`
 }
 
 // Invocation converts to and from artifact.Invocation, which this module cannot import.
@@ -43,13 +45,18 @@ type Finding struct {
 	// Causes has the entries that would accept the finding. They tell it from other findings that
 	// fail the same check.
 	Causes []string `json:"causes,omitempty"`
-	Runs   []Run    `json:"runs"`
+	// Means has what the test needs to show the finding, such as: the check "orders are kept".
+	Means []string `json:"means,omitempty"`
+	Runs  []Run    `json:"runs"`
 }
 
 // Run is a run that has failed.
 type Run struct {
 	Schedule json.RawMessage `json:"schedule"`
 	Damage   string          `json:"harm,omitempty"`
+	// Message is the first line of its failure, and Entry is that failure as an accepted entry of a written check has it.
+	Message string `json:"message,omitempty"`
+	Entry   string `json:"entry,omitempty"`
 	// IsRepeat says that an earlier run shows the same bug in other steps. Its neighbors are then
 	// tried only if the schedule no longer applies.
 	IsRepeat bool `json:"repeat,omitempty"`
@@ -59,7 +66,7 @@ type Run struct {
 const (
 	Fixed      = "fixed"
 	StillThere = "still there"
-	Unclear    = "unclear" // it could not be tried, or its runs fail in a new way
+	Unclear    = "unclear" // its runs could not have shown it, or they fail in a new way
 )
 
 // Read reads a list.

@@ -166,6 +166,9 @@ func (c call) unlink() (int, syscall.Errno) {
 		errno = c.exists(x)
 	}
 	removesDir := c.Int(2)&atRemoveDir != 0
+	if errno == syscall.ENOENT && x.at != "" && !removesDir { // os.Remove tries both ways
+		c.Program().NoteNotFound(x.at)
+	}
 	switch {
 	case errno != 0:
 		return 0, errno

@@ -142,11 +142,7 @@ var commonVariable = sync.OnceValue(func() *regexp.Regexp {
 // VariablesRead returns the sorted names of the environment variables that are set, and that the test or
 // its programs have read. Only a binary with the simulated runtime knows them.
 func VariablesRead() (names []string) {
-	f := cmp.Or(inputs, ownInputs.Load())
-	if f == nil {
-		return nil
-	}
-	list, _ := ReadInputs(fmt.Sprint("/proc/self/fd/", f.Fd())) // the names are only a hint
+	list, _ := ReadInputs(listOfProcess()) // the names are only a hint
 	for _, in := range list {
 		if in.Op == GetVariable && !commonVariable().MatchString(in.Name) && os.Getenv(in.Name) != "" {
 			names = append(names, in.Name)
@@ -157,6 +153,21 @@ func VariablesRead() (names []string) {
 	}
 	slices.Sort(names)
 	return slices.Compact(names)
+}
+
+// FilesRead returns the sorted paths of the real files that the test or its programs have opened. Only a
+// binary with the simulated runtime knows them.
+func FilesRead() []string {
+	names, _ := InputFiles(listOfProcess()) // another binary has no list
+	return names
+}
+
+// listOfProcess returns the path of the list of this process, or "".
+func listOfProcess() string {
+	if f := cmp.Or(inputs, ownInputs.Load()); f != nil {
+		return fmt.Sprint("/proc/self/fd/", f.Fd())
+	}
+	return ""
 }
 
 // followInputs returns the environment for a child process, and a function to call after the child

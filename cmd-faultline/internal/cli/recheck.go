@@ -119,6 +119,12 @@ func verdictsOf(list *recheck.List, results []protocol.Result, ended error) (row
 			return nil, fmt.Errorf("%s has given no verdict; it must build and run, with the library of this command", list.Test)
 		}
 		areFixed = areFixed && results[i].Verdict == recheck.Fixed
+		if seen := results[i]; seen.Title != "" { // only that failure is known to be there
+			if seen.Title != f.Title && f.Damage != "" {
+				results[i].Message += "\nthe finding was reported as: " + f.Title
+			}
+			f.Damage, f.Place, f.Title = seen.Harm, seen.Place, seen.Title
+		}
 		rows = append(rows, recheckJSON{
 			Package: list.Package,
 			Test:    list.Test,

@@ -108,14 +108,18 @@ func findingsBelow(dir string) (tests []failedTest, _ error) {
 // listOfArtifacts lists the distinct failures that a test has had with the code of its newest failure.
 func listOfArtifacts(dir string, entries []shelf.Entry, newest *artifact.Report) *recheck.List {
 	list := &recheck.List{Package: newest.Package, Test: newest.Test, Invocation: recheck.Invocation(*invocationOf(newest.Replay))}
+	list.Program = &recheck.Program{Binary: newest.Binary, Variables: map[string]string{}}
+	for _, name := range newest.Host.Variables {
+		list.Program.Variables[name] = ""
+	}
 	var signatures []string
 	for _, e := range slices.Backward(entries) {
 		r := e.Report
 		if r.Package != newest.Package || r.Test != newest.Test || r.Binary != newest.Binary {
 			continue
 		}
+		message, _, _ := strings.Cut(r.Failure.Message, "\n")
 		if !slices.Contains(signatures, r.Signature) {
-			message, _, _ := strings.Cut(r.Failure.Message, "\n")
 			signatures = append(signatures, r.Signature)
 			list.Findings = append(list.Findings, recheck.Finding{Title: r.Failure.What() + ": " + message})
 		}
@@ -123,7 +127,7 @@ func listOfArtifacts(dir string, entries []shelf.Entry, newest *artifact.Report)
 		for _, name := range []string{artifact.MinimalFile, artifact.ScheduleFile} {
 			// A finding without a readable schedule gets the verdict "unclear".
 			if s, err := readSchedule(filepath.Join(dir, e.Path, name), true); err == nil && s.Expect != nil {
-				f.Runs = append(f.Runs, recheck.Run{Schedule: s.Encode(), IsRepeat: len(f.Runs) > 0})
+				f.Runs = append(f.Runs, recheck.Run{Schedule: s.Encode(), Message: message, IsRepeat: len(f.Runs) > 0})
 			}
 		}
 	}

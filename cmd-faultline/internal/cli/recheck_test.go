@@ -4,6 +4,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/hmdsefi/faultline/artifact"
@@ -44,5 +45,14 @@ func TestDefaultNamesOfPinsDoNotCollide(t *testing.T) {
 		if err := os.WriteFile(filepath.Join(dir, name+".json"), a.Schedule.Encode(), 0o600); err != nil || name != c.want {
 			t.Errorf("the pin of %s is named %s, want %s; error %v", c.trial, name, c.want, err)
 		}
+	}
+}
+
+func TestRecheckNamesTheFailureThatItHasSeen(t *testing.T) {
+	list := &recheck.List{Test: "TestA", Findings: []recheck.Finding{{Damage: "lost update", Place: "a.go:1", Title: "two posts"}}}
+	seen := protocol.Result{Test: list.Test, Finding: 1, Verdict: recheck.StillThere, Harm: "server error", Place: "a.go:2", Title: "two deletes"}
+	rows, err := verdictsOf(list, []protocol.Result{seen}, nil)
+	if err != nil || rows[0].Title != seen.Title || rows[0].Place != seen.Place || !strings.Contains(rows[0].Reason, "two posts") {
+		t.Errorf("got the rows %+v and the error %v", rows, err)
 	}
 }

@@ -36,6 +36,7 @@ func testCommand(s *session) *cobra.Command {
 	c.Flags().String("leaks", "fail", "`WHAT`: fail or warn when a goroutine can never continue")
 	c.Flags().String("timing", "fail", "`WHAT`: fail or warn when a test relies on a time that is too short; the search is the same")
 	c.Flags().Bool("accept", false, "record today's failures in "+accepted.FileName+"; later runs fail only for new ones")
+	c.Flags().String("finding", "", "`NUMBERS`: with --accept and -run, record only these findings of the test's last report, such as 2 or 1,3")
 	c.Flags().String("since", "", "`REVISION`: pass over failures that also occur at this git revision")
 	c.Flags().StringArray("with", nil, "`SERVER`: give the tests a private postgres or redis, with an optional address as in postgres=db:5433, or as a URL")
 	c.Flags().String("schema", "", "`PATH`: a .sql file or a directory of migrations that PostgreSQL starts with")

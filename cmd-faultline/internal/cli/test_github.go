@@ -2,7 +2,6 @@ package cli
 
 import (
 	"io"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -40,9 +39,6 @@ func (c *cause) forReview() actions.Finding {
 	}
 }
 
-// commandStart matches the start of a line that is a command. A carriage return ends a line too.
-var commandStart = regexp.MustCompile(`(?m)((?:^|\r)[\s\v\x{85}\pZ]*)::`)
-
 // withoutCommands keeps what tests print from being taken as commands. Each write must begin a line.
 type withoutCommands struct {
 	to   io.Writer
@@ -54,8 +50,6 @@ func (w withoutCommands) Write(b []byte) (int, error) {
 	if w.json {
 		bracket = `\u005b`
 	}
-	text := commandStart.ReplaceAllString(string(b), `$1\::`)
-	text = strings.ReplaceAll(text, "##[", "##"+bracket) // the older syntax counts anywhere in a line
-	_, err := io.WriteString(w.to, text)
+	_, err := io.WriteString(w.to, actions.WithoutCommands(string(b), bracket))
 	return len(b), err
 }

@@ -74,7 +74,9 @@ func writeWarnings(w io.Writer, outcomes []protocol.Outcome) {
 		for _, text := range o.Warnings {
 			if !warned[text] {
 				warned[text] = true
-				writeLine(w, "warning, first in %s %s: %s", o.Package, o.Test, text)
+				for line := range strings.SplitSeq(fmt.Sprintf("warning, first in %s %s: %s", o.Package, o.Test, text), "\n\t") {
+					writeLine(w, "%s", line)
+				}
 			}
 		}
 	}

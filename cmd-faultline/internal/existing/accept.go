@@ -57,7 +57,9 @@ func (r *Result) updateAccepted(request *Request, module, dir string, runs []*pa
 	var entries []accepted.Entry
 	for _, e := range file.Entries {
 		current := request.currentForm(e, runs)
-		if len(current) == 0 || packageIsGone(e.Package, module, dir) {
+		if len(request.Findings) > 0 { // all other entries stay as they are
+			current = []accepted.Entry{e}
+		} else if len(current) == 0 || packageIsGone(e.Package, module, dir) {
 			r.Stale = append(r.Stale, e)
 			continue
 		}
@@ -68,6 +70,9 @@ func (r *Result) updateAccepted(request *Request, module, dir string, runs []*pa
 			continue
 		}
 		for _, e := range p.newEntries() {
+			if len(request.Findings) > 0 && e.Class != finding.OfRun { // an ordinary test has no numbered findings
+				continue
+			}
 			if !slices.ContainsFunc(entries, func(known accepted.Entry) bool { return known.String() == e.String() }) {
 				entries, r.Added = append(entries, e), append(r.Added, e)
 			}

@@ -33,6 +33,7 @@ type Request struct {
 	WarnOnLeaks   bool
 	WarnOnTiming  bool
 	Accept        bool
+	Findings      []int // --accept takes only these findings of a test's last report
 	SimulatedOnly bool
 	With          []local.Server
 	Schema        string // of PostgreSQL, as an absolute path; may be empty
@@ -53,9 +54,9 @@ var (
 		cover covermode= coverpkg= coverprofile= outputdir=
 		cpuprofile= memprofile= memprofilerate= blockprofile= blockprofilerate= mutexprofile= mutexprofilefraction= trace=`)
 	// ownFlags are those of faultline test.
-	ownFlags = strings.Fields("budget= preemptions= seeds= leaks= timing= max-delay= focus= since= with= schema= accept simulated-only")
+	ownFlags = strings.Fields("budget= preemptions= seeds= leaks= timing= max-delay= focus= since= with= schema= finding= accept simulated-only")
 	// twoDashFlags are own flags with common names. With one dash after the packages, they are flags of the tests.
-	twoDashFlags = strings.Fields("since with schema timing")
+	twoDashFlags = strings.Fields("since with schema timing finding")
 	// refusedFlags say what to do in place of a flag.
 	refusedFlags = map[string]string{
 		"bench":    "benchmarks measure real time; run them with go test",
@@ -143,6 +144,9 @@ func Parse(args []string) (*Request, error) {
 	}
 	if r.Accept && r.Since != "" {
 		return nil, errors.New("--accept records all failures, and --since passes over the old failures; use only one of these flags")
+	}
+	if len(r.Findings) > 0 && (!r.Accept || r.Run == "") {
+		return nil, errors.New("--finding chooses what --accept takes from the report of one test; add it to the command that the test has printed")
 	}
 	return r, checkBinaryArgs(forBinary)
 }
@@ -278,6 +282,14 @@ func (r *Request) setOwn(name, value string, hasValue bool) (err error) {
 		r.Schema, err = filepath.Abs(value)
 	case "accept":
 		r.Accept, err = isOn("--accept", value, hasValue)
+	case "finding":
+		for number := range strings.SplitSeq(value, ",") {
+			n, err := positive("--finding", number)
+			if err != nil {
+				return err
+			}
+			r.Findings = append(r.Findings, n)
+		}
 	case "simulated-only":
 		r.SimulatedOnly, err = isOn("--simulated-only", value, hasValue)
 		r.asksForReal = !r.SimulatedOnly

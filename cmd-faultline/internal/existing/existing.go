@@ -139,6 +139,7 @@ func (r *Request) suite(dir string) *protocol.Suite {
 		WarnOnLeaks:   r.WarnOnLeaks,
 		WarnOnTiming:  r.WarnOnTiming,
 		Accept:        r.Accept,
+		Findings:      r.Findings,
 		SimulatedOnly: r.SimulatedOnly,
 		With:          r.With,
 		Schema:        r.Schema,

@@ -18,7 +18,8 @@ import (
 // has failed in a worker. The zero value accepts nothing.
 type Ledger struct {
 	test      string
-	accepting bool // new causes are recorded, and do not fail the test
+	accepting bool    // new causes are recorded, and do not fail the test
+	chosen    *chosen // nil if all of them are recorded
 
 	entries  []*entry
 	newRuns  []finding.RunEntry // are to be added with the faults that they need
@@ -86,12 +87,12 @@ func (a *Ledger) BroadLines() (lines []string) {
 // New returns the signatures that --accept must add. It also returns a headline for each signature that names a cause.
 // The other signatures quote their failures.
 func (a *Ledger) New() (signatures []string, headlines map[string]string) {
-	signatures, headlines = finding.RunEntries(a.newRuns, a.Met()), map[string]string{}
+	signatures, headlines = finding.RunEntries(a.chosen.runsAmong(a.newRuns), a.Met()), map[string]string{}
 	var causes []finding.Cause
 	for _, e := range a.examples {
 		causes = append(causes, e.Cause)
 	}
-	for _, c := range finding.Entries(causes) {
+	for _, c := range finding.Entries(a.chosen.causesAmong(causes)) {
 		signatures = append(signatures, c.Signature(a.test))
 		fits := func(e example) bool { return e.Cause.Trigger == c.Trigger && c.Covers(e.Cause) }
 		if i := slices.IndexFunc(a.examples, fits); i >= 0 {

@@ -1,15 +1,36 @@
 package driver
 
 import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
 	"slices"
 	"testing"
 	"time"
 
 	"github.com/hmdsefi/faultline/internal/finding"
+	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/recheck"
 	"github.com/hmdsefi/faultline/internal/runner/accept"
 	"github.com/hmdsefi/faultline/internal/runner/report"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 )
+
+// chooseFindings tells the ledger which findings of the last report faultline test --accept --finding takes.
+func (c *State) chooseFindings() error {
+	numbers := protocol.FindingsToAccept()
+	if len(numbers) == 0 {
+		return nil
+	}
+	list, err := recheck.Read(filepath.Join(c.artifactsOfTest(), recheck.FileName))
+	if errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("%s has no report in %s; run the test first, and use the command that it prints", c.Test.Name, c.Reporter.Artifacts)
+	} else if err != nil {
+		return err
+	}
+	return c.policy.Accepted.Choose(list, numbers)
+}
 
 // sift looks behind the accepted causes of a failed run, unless that has been done.
 func (s *Sweep) sift(t *testing.T, a *attempt, c run.Config) *accept.Verdict {
@@ -56,7 +77,7 @@ func (s *Sweep) passAccepted(t *testing.T, a *attempt) {
 	if a.job.countsAsSeed() {
 		passed := *a.run
 		passed.Failure = nil
-		s.Summary.Add(a.job.pinned, true, report.TotalsOf(&passed))
+		s.addRun(a.job, true, report.TotalsOf(&passed))
 		s.results(t, a.job, &passed)
 	}
 }

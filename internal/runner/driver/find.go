@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/actions"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/search"
 )
@@ -56,7 +57,7 @@ func (f *finder) isWanted(j job, x *run.Result, where string) bool {
 	case failure == nil:
 		return false
 	case failure.Check == f.check:
-		f.T.Logf("faultline: %q fails %s: %s\n\treplay: %s", f.check, where, failure.Message, f.replayCommand(j))
+		f.T.Logf("faultline: %q fails %s: %s\n\treplay: %s", f.check, where, actions.Defuse(failure.Message), f.replayCommand(j))
 		return true
 	case !f.seen[failure.Check]:
 		f.ReportRace(failure)

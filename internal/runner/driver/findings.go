@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/hmdsefi/faultline/internal/actions"
 	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/accept"
@@ -39,6 +40,7 @@ type sighting struct {
 	failure   *kernel.Failure
 	harshest  finding.Trigger // of the faults in its run, which may not need them all
 	symptoms  string          // of its own run
+	means     []string        // that run has used them
 	runs      int
 	isTold    bool
 	isPending bool // an entry may yet come to cover it, so nobody has heard of it
@@ -80,7 +82,7 @@ func (f *findings) add(a *attempt, runs int, isTold bool) *sighting {
 	}
 	s := &sighting{job: a.job, recipe: a.recipe, failure: a.run.Failure, runs: runs, isTold: isTold}
 	s.Diagnosis, s.symptoms = *glance, a.job.symptoms(glance)
-	s.harshest = s.Cause.Trigger
+	s.harshest, s.means = s.Cause.Trigger, meansOfFailure(a.run)
 	if a.sifted != nil && a.sifted.New != nil && a.sifted.New.Diagnosis != nil {
 		s.Diagnosis = *a.sifted.New.Diagnosis
 	}
@@ -215,11 +217,31 @@ func (f *findings) groups() [][]*sighting {
 	slices.SortStableFunc(sure, func(a, b *sighting) int { return cmp.Compare(a.rank(), b.rank()) })
 	groups := finding.GroupCauses(sure, func(s *sighting) finding.Cause { return s.Cause })
 	for _, group := range groups {
-		if i := slices.IndexFunc(group, func(s *sighting) bool { return s.Location.At.Place != "" }); i > 0 {
+		putWorstFirst(group)
+		hasLine := func(s *sighting) bool { return s.Location.At.Place != "" }
+		lacksDrain := func(s *sighting) bool { return hasLine(s) && s.Cause.LacksDrain() } // its line explains the others
+		if i := slices.IndexFunc(group, lacksDrain); i > 0 {
+			group[0].Location = group[i].Location
+		} else if i := slices.IndexFunc(group, hasLine); i > 0 {
 			group[0].Location = group[i].Location
 		}
 	}
 	return groups
+}
+
+// putWorstFirst lets the worst harm tell a finding, unless a subtest has told it already.
+func putWorstFirst(group []*sighting) {
+	if group[0].isTold {
+		return
+	}
+	var causes []finding.Cause
+	for _, s := range group {
+		causes = append(causes, s.Cause)
+	}
+	i := finding.Worst(causes)
+	worst := group[i]
+	copy(group[1:], group[:i])
+	group[0] = worst
 }
 
 // list returns the findings as a summary has them.
@@ -258,10 +280,10 @@ func (f *findings) tellAll() {
 		if first := group[0]; !first.isTold {
 			f.publish()
 			f.explain(first)
-			f.T.Error(f.Summary.Findings[i].Text(i+1, f.textOf(first)))
+			f.T.Error(actions.Defuse(f.Summary.Findings[i].Text(i+1, f.textOf(first))))
 			f.Reporter.ShowPanics(f.T)
 		} else if f.Env.OwnSeeds() {
-			f.T.Log(f.Summary.Findings[i].Text(i+1, ""))
+			f.T.Log(actions.Defuse(f.Summary.Findings[i].Text(i+1, "")))
 		}
 	}
 }

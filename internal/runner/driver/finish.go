@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/internal/accepted"
+	"github.com/hmdsefi/faultline/internal/actions"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/report"
@@ -48,7 +49,7 @@ func (s *Sweep) countRepeat(t *testing.T, a *attempt) (first string) {
 func (s *Sweep) countFailed(t *testing.T, j job, x *run.Result) {
 	t.Helper()
 	if j.countsAsSeed() {
-		s.Summary.Add(false, false, report.TotalsOf(x))
+		s.addRun(j, false, report.TotalsOf(x))
 	}
 	s.hasRepeats = true
 	s.results(t, j, x)
@@ -104,7 +105,7 @@ func (s *Sweep) finish(t *testing.T, a *attempt) {
 		}
 		s.skipStalePin(t, j, r, x.SetupErr)
 		s.results(t, j, &run.Result{Failure: s.Summary.AddWrongSetup(j.name, j.pinned, x.SetupErr)})
-		t.Fatalf("faultline: the setup is wrong, nothing was run: %v", x.SetupErr)
+		t.Fatalf("faultline: the setup is wrong, nothing was run: %s", actions.Defuse(x.SetupErr.Error()))
 	}
 	s.compareHosts(t, j, x)
 	switch {

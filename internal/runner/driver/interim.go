@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hmdsefi/faultline/internal/actions"
 	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
@@ -43,7 +44,7 @@ func (f *findings) update(t *testing.T, plan *search.Plan) {
 	f.publish()
 	for _, s := range f.unannounced {
 		_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: %s has a finding: %v\n\tit replays with %s\n",
-			f.Test.Name, s.heading(), f.replayCommand(s.job))
+			f.Test.Name, actions.Defuse(s.heading().String()), f.replayCommand(s.job))
 	}
 	f.unannounced = nil
 }
@@ -77,7 +78,7 @@ func (f *findings) publish() {
 	for i, group := range f.interim.groups {
 		b.WriteString(summary.Findings[i].Text(i+1, f.textOf(group[0])) + "\n")
 	}
-	testbinary.PrintIfStopped(b.String() + f.Reporter.LastScreen(&summary))
+	testbinary.PrintIfStopped(actions.Defuse(b.String() + f.Reporter.LastScreen(&summary)))
 }
 
 // tellCommand gives the findings to faultline test, which has a summary of its own.

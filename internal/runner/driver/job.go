@@ -9,6 +9,7 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/finding"
+	"github.com/hmdsefi/faultline/internal/recheck"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
@@ -69,8 +70,9 @@ type jobs struct {
 	enumerates bool   // this process makes the systematic runs
 	baseSeed   uint64 // 0 if the test's name decides the seeds
 
-	suspects []*suspect // the findings that faultline recheck tries
-	orphans  []string   // pinned failures that belong to no test of the package
+	suspects []*suspect       // the findings that faultline recheck tries
+	program  *recheck.Program // that has had them; may be nil
+	orphans  []string         // pinned failures that belong to no test of the package
 }
 
 func (l jobs) len() int { return len(l.first) + l.seeds }

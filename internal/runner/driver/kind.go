@@ -2,6 +2,7 @@ package driver
 
 import (
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/runner/accept"
 	"github.com/hmdsefi/faultline/internal/runner/pins"
 	"github.com/hmdsefi/faultline/internal/runner/postmortem"
@@ -54,6 +55,9 @@ type Policy struct {
 	// HasExactNeighbors says that [Kind.Near] lists the other timings of a failure. So faultline recheck tries similar
 	// schedules only if the recorded schedule no longer applies.
 	HasExactNeighbors bool
+	// Means names what the test has today to show a cause, beside its operations, nodes, checks and faults. A finding is
+	// not fixed if the test has lost any of that. It may be nil.
+	Means func(finding.Cause) []string
 	// NoRecheck says why faultline recheck can prove no fix. It is empty if it can.
 	NoRecheck string
 }

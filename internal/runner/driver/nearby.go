@@ -87,13 +87,26 @@ func (j job) key() string {
 	return string(j.replay.Encode())
 }
 
-// searchNear makes the runs up to the first wanted failure, and counts them. isWanted sees only runs
+// isVoid reports whether the schedule of a run near a recorded schedule does not fit the test. Such a run is neither
+// a pass nor a failure. A mistake of the test itself shows in the recorded run too.
+func (a *attempt) isVoid() bool {
+	if a.run == nil {
+		return false
+	}
+	isMisuse := a.run.Failure != nil && a.run.Failure.Kind == kernel.KindMisuse
+	return a.run.SetupErr != nil || isMisuse && a.job.expect.Kind != kernel.KindMisuse
+}
+
+// searchNear makes the runs up to the first wanted failure, and counts those with a result. isWanted sees only runs
 // that have failed.
 func (s *Sweep) searchNear(t *testing.T, n neighbors, isWanted func(*attempt) bool) (found *attempt, tries int) {
 	t.Helper()
 	all := slices.Concat(n.required, n.similar)
 	l := s.loopOf(search.NearPin(len(all), len(n.required)+1, max(len(s.jobs.first), 1)), all)
 	found = l.find(t, func(_ *search.Run, a *attempt) bool {
+		if a.isVoid() {
+			return false
+		}
 		tries++
 		switch {
 		case s.runner.reasonToStop() != "": // nothing can run after such a failure, so it must not pass in silence

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/actions"
 	"github.com/hmdsefi/faultline/internal/runner/choice"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/pins"
@@ -52,7 +53,7 @@ func (s *Sweep) pinned(t *testing.T, j job, r run.Config, x *run.Result) {
 func (s *Sweep) failNearby(t *testing.T, j job, x *run.Result, near *attempt, tries int) {
 	t.Helper()
 	t.Logf("faultline: the pin no longer reproduces its failure: %s%s\n\tbut %s it fails (similar schedule %d): %s\n\tthe code around the bug has changed; record a new pin",
-		replayed(j.replay, x), replayProgress(j.replay, x), near.job.how, tries, failure.Headline(near.run.Failure))
+		replayed(j.replay, x), replayProgress(j.replay, x), near.job.how, tries, actions.Defuse(failure.Headline(near.run.Failure)))
 	s.failNear(t, near)
 }
 

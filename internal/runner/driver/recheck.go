@@ -10,11 +10,13 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/actions"
 	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/recheck"
 	"github.com/hmdsefi/faultline/internal/runner/accept"
 	"github.com/hmdsefi/faultline/internal/runner/env"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/pins"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 )
@@ -25,9 +27,10 @@ type suspect struct {
 	jobs   []job // one for each of its runs
 	causes []finding.Cause
 
-	passes int    // the runs that have not shown it
-	proof  string // says how it has failed again; empty unless it is still there
-	doubt  string // says why a pass would mean nothing; may be empty
+	passes int         // the runs that have not shown it
+	proof  string      // says how it has failed again; empty unless it is still there
+	seen   failureName // that failure
+	doubt  string      // says why a pass would mean nothing; may be empty
 }
 
 // planRecheck reads the findings to try again.
@@ -39,6 +42,7 @@ func (p *planner) planRecheck(path string) (l jobs, _ error) {
 	if list.Test != p.Test.Name {
 		p.skipOtherTest(list.Test, fmt.Sprintf("%s has the findings of %s", path, list.Test))
 	}
+	l.program = list.Program
 	for i, f := range list.Findings {
 		s, err := newSuspect(f, fmt.Sprint("finding=", i+1))
 		if err != nil {
@@ -86,16 +90,27 @@ func (s *suspect) hasExactly(f *accept.Failed) bool {
 	return slices.ContainsFunc(s.causes, func(c finding.Cause) bool { return c.Covers(f.Diagnosis.Cause) })
 }
 
-// resembles reports whether a failure breaks a check of the finding with the same harm.
+// resembles reports whether a failure breaks a check of the finding with the same harm, and has more in common
+// with it. An edit can have changed the rest.
 func (s *suspect) resembles(f *accept.Failed) bool {
 	for i, j := range s.jobs {
 		damage := finding.Damage(s.Runs[i].Damage)
 		isAlike := damage == "" || f.Diagnosis == nil || damage.IsLike(f.Diagnosis.Cause.Damage)
-		if isAlike && failsCheck(j.expect, f.Result.Failure) {
+		if isAlike && failsCheck(j.expect, f.Result.Failure) && s.sharesDetail(s.Runs[i], f) {
 			return true
 		}
 	}
 	return false
+}
+
+// sharesDetail reports whether a failure has the message of a recorded run, or a wrong field or a request of the finding.
+// One check can stand for many bugs, as it does for all panics.
+func (s *suspect) sharesDetail(recorded recheck.Run, f *accept.Failed) bool {
+	if failure.KeyOf(f.Result.Failure).Breach != nil && f.Diagnosis != nil && len(s.causes) > 0 {
+		return slices.ContainsFunc(s.causes, f.Diagnosis.Cause.SharesDetailWith)
+	}
+	message, _, _ := strings.Cut(f.Result.Failure.Message, "\n")
+	return recorded.Message == "" || recorded.Message == message // older lists lack it
 }
 
 // verdict returns one of the verdicts of package recheck, with its reason.
@@ -107,7 +122,7 @@ func (s *suspect) verdict() (verdict, reason string) {
 		return recheck.Unclear, s.doubt
 	case len(s.jobs) == 0:
 		return recheck.Unclear, "no schedule leads to it, so only a new search can tell"
-	case s.passes == 0:
+	case s.passes <= 0:
 		return recheck.Unclear, "all its runs end in other findings; fix those first"
 	}
 	return recheck.Fixed, "it is absent from " + human.Plural(s.passes, "run")
@@ -117,6 +132,7 @@ func (s *suspect) verdict() (verdict, reason string) {
 // one finding can show that another finding is still there.
 func (s *Sweep) recheck() {
 	s.T.Helper()
+	s.runner.means = map[string]bool{}
 	for i, sus := range s.jobs.suspects {
 		isDone := false
 		s.T.Run(fmt.Sprint("finding=", i+1), func(t *testing.T) {
@@ -127,16 +143,41 @@ func (s *Sweep) recheck() {
 			sus.doubt = cmp.Or(sus.doubt, "the test has ended before all its runs were made")
 		}
 	}
+	s.doubtPasses()
 	for i, sus := range s.jobs.suspects {
 		verdict, reason := sus.verdict()
 		line := protocol.Result{Test: s.Test.Name, Package: s.Test.Package, Seed: env.FormatSeed(0), Result: "pass"}
 		line.Finding, line.Verdict, line.Message = i+1, verdict, reason
-		s.T.Logf("faultline: finding %d: %s: %s", i+1, verdict, reason)
+		line.Harm, line.Place, line.Title = sus.seen.harm, sus.seen.place, sus.seen.title
+		if verdict == recheck.StillThere {
+			reason += "\nthe failure is: " + sus.seen.String()
+		}
+		s.T.Log(actions.Defuse(fmt.Sprintf("faultline: finding %d: %s: %s", i+1, verdict, reason)))
 		if verdict != recheck.Fixed {
 			line.Result = "fail"
 			s.T.Fail()
 		}
 		s.appendResult(s.T, line)
+	}
+}
+
+// doubtPasses doubts each finding that today's test could not have shown, or that no change can have fixed.
+func (s *Sweep) doubtPasses() {
+	var changes *recheck.Changes
+	if was := s.jobs.program; was != nil {
+		changes = new(todaysProgram().ChangesSince(was, s.Test.Dir))
+	}
+	for _, sus := range s.jobs.suspects {
+		if sus.doubt != "" || sus.passes <= 0 {
+			continue
+		}
+		own := s.meansOfCauses(sus.causes...)
+		lost := slices.DeleteFunc(slices.Clone(sus.Means), func(m string) bool { return s.runner.means[m] || slices.Contains(own, m) })
+		if len(lost) > 0 {
+			sus.doubt = "its runs cannot show it, because the test no longer has " + human.List(lost, 3) + "; run the whole test"
+		} else if changes != nil {
+			sus.doubt = changes.Doubt(sus.Finding)
+		}
 	}
 }
 
@@ -168,6 +209,9 @@ func (s *Sweep) retry(t *testing.T, sus *suspect) {
 		nearby := s.neighborsOf(t, j, hasDrifted || !s.policy.HasExactNeighbors)
 		_, tries := s.searchNear(t, nearby, func(a *attempt) bool { return s.attribute(t, sus, a) })
 		sus.passes += tries + nearby.shared
+		if tries+nearby.shared == 0 && len(nearby.required)+len(nearby.similar) > 0 {
+			sus.doubt = cmp.Or(sus.doubt, "no run near its recorded run fits the test; run the whole test")
+		}
 	}
 }
 
@@ -196,10 +240,9 @@ func (s *Sweep) attribute(t *testing.T, sus *suspect, a *attempt) bool {
 	}
 	switch {
 	case sus.hasExactly(f) || sus.resembles(f):
-		sus.proof = "it fails " + a.job.how + s.tell(t, a, f)
+		sus.proof, sus.seen = "it fails "+a.job.how+s.tell(t, a, f), s.nameOf(f)
 	case sus.doubt == "":
-		message, _, _ := strings.Cut(f.Result.Failure.Message, "\n")
-		sus.doubt = "it does not occur, but a run fails in a new way: " + message + s.tell(t, a, f)
+		sus.doubt = "a run fails in a new way, which can hide it: " + s.nameOf(f).String() + s.tell(t, a, f)
 	}
 	return sus.proof != ""
 }
@@ -211,7 +254,7 @@ func (s *Sweep) blameOthers(t *testing.T, sus *suspect, a *attempt, f *accept.Fa
 	for _, other := range s.jobs.suspects {
 		if other != sus && other.hasExactly(f) {
 			if ok = true; other.proof == "" {
-				other.proof = "it fails in a run of another finding" + s.tell(t, a, f)
+				other.proof, other.seen = "it fails in a run of another finding"+s.tell(t, a, f), s.nameOf(f)
 			}
 		}
 		if other.proof != "" {
@@ -219,6 +262,29 @@ func (s *Sweep) blameOthers(t *testing.T, sus *suspect, a *attempt, f *accept.Fa
 		}
 	}
 	return causes, ok
+}
+
+// failureName names a failure as the row of a finding does. Only its title is always known.
+type failureName struct{ harm, place, title string }
+
+func (n failureName) String() string {
+	if n.place == "" {
+		return n.title
+	}
+	return n.title + ", at " + n.place
+}
+
+func (s *Sweep) nameOf(f *accept.Failed) failureName {
+	broken, d := f.Result.Failure, f.Diagnosis
+	if d == nil {
+		d = s.kind.Glance(f.Result)
+	}
+	if d == nil {
+		message, _, _ := strings.Cut(broken.Message, "\n")
+		return failureName{title: message}
+	}
+	h := d.Heading(broken)
+	return failureName{harm: string(h.Damage), place: h.Location.At.Place, title: h.Title}
 }
 
 // tell reports a failure. It returns a further line that names its artifact, or "".

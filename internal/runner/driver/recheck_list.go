@@ -5,11 +5,16 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/accepted"
 	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/recheck"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/gotest"
+	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
 // saveForRecheck writes the findings of a search beside their artifacts, and lets the summary offer
@@ -26,6 +31,10 @@ func (f *findings) saveForRecheck(groups [][]*sighting) {
 		return
 	}
 	list := recheck.List{Package: f.Test.Package, Test: f.Test.Name, Invocation: recheck.Invocation(*f.Test.Recorded())}
+	list.Program = todaysProgram()
+	if f.isSearchOver { // an interim list does without, because a module can be large
+		f.addFiles(list.Program, groups)
+	}
 	for _, group := range groups {
 		list.Findings = append(list.Findings, f.toRecheck(group))
 	}
@@ -36,6 +45,28 @@ func (f *findings) saveForRecheck(groups [][]*sighting) {
 	if list.Write(path) == nil { // the artifacts report the same error
 		f.Summary.Recheck = f.recheckCommand()
 	}
+}
+
+func todaysProgram() *recheck.Program {
+	return recheck.NewProgram(gotest.BinaryHash(), testbinary.VariablesRead())
+}
+
+// addFiles adds the files in which a fix can be.
+func (f *findings) addFiles(p *recheck.Program, groups [][]*sighting) {
+	var sources []string
+	for _, group := range groups {
+		if file := group[0].heading().Location.At.File; file != "" {
+			sources = append(sources, file)
+		}
+	}
+	artifacts, _ := filepath.Abs(f.Reporter.Artifacts) // after an error, no file is within it
+	isOurs := func(path string) bool {
+		isWithin := func(dir string) bool {
+			return strings.HasPrefix(path+string(filepath.Separator), dir+string(filepath.Separator))
+		}
+		return filepath.Base(path) == accepted.FileName || isWithin(artifacts) || isWithin(filepath.Join(f.Test.Dir, "testdata", "faultline"))
+	}
+	p.AddFiles(f.Test.Dir, sources, slices.DeleteFunc(testbinary.FilesRead(), isOurs))
 }
 
 func (c *State) artifactsOfTest() string { return filepath.Dir(c.Reporter.File(0, "", "")) }
@@ -63,18 +94,25 @@ func (f *findings) toRecheck(group []*sighting) recheck.Finding {
 			continue
 		}
 		isListed[keys[0]], isListed[keys[1]] = true, true
+		listed.Means = append(listed.Means, s.means...)
+		message, _, _ := strings.Cut(s.failure.Message, "\n")
 		hasDamage := func(r recheck.Run) bool { return r.Damage == string(s.Cause.Damage) }
 		for i, schedule := range schedules {
 			mayBeOtherBug := hasOwnFaults && i == 0
 			listed.Runs = append(listed.Runs, recheck.Run{
 				Schedule: schedule.Encode(),
 				Damage:   string(s.Cause.Damage),
+				Message:  message,
+				Entry:    failure.EntryText(f.Test.Name, s.failure),
 				IsRepeat: !mayBeOtherBug && slices.ContainsFunc(listed.Runs, hasDamage),
 			})
 		}
 	}
 	for _, c := range finding.Entries(causes) {
-		listed.Causes = append(listed.Causes, c.Signature(f.Test.Name))
+		signature := c.Signature(f.Test.Name)
+		stored, _ := finding.ParseCause(signature) // a recheck knows only what the signature has
+		listed.Causes, listed.Means = append(listed.Causes, signature), append(listed.Means, f.meansOfCauses(stored)...)
 	}
+	listed.Means = slices.Compact(slices.Sorted(slices.Values(listed.Means)))
 	return listed
 }

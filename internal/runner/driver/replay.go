@@ -24,31 +24,34 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/search"
 )
 
-// replayCommand returns the shell command that replays a job.
-func (c *State) replayCommand(j job) string {
+// replayCommand returns the shell command that replays a job, with some further variables.
+func (c *State) replayCommand(j job, further ...string) string {
 	if j.resume != nil {
 		return j.resume.Command
 	}
-	if filepath.Base(j.source) == ReproFile {
-		return c.Test.Command()
-	}
-	if j.nearPin && j.replay != nil { // only its artifact has the schedule
-		return c.Test.Command(env.Prefix + "SCHEDULE=" + c.Reporter.File(j.replay.Seed, j.variant(), artifact.ScheduleFile))
-	}
-	if j.search {
-		return c.Test.Command(c.searchSettings(j)...)
-	}
-	if j.source == "" || j.replay == nil {
-		return c.Test.Command(c.seedSettings(j)...)
+	return c.Test.Command(append(c.replaySettings(j), further...)...)
+}
+
+// replaySettings returns the variables that select the run of a job.
+func (c *State) replaySettings(j job) []string {
+	switch {
+	case filepath.Base(j.source) == ReproFile:
+		return nil
+	case j.nearPin && j.replay != nil: // only its artifact has the schedule
+		return []string{env.Prefix + "SCHEDULE=" + c.Reporter.File(j.replay.Seed, j.variant(), artifact.ScheduleFile)}
+	case j.search:
+		return c.searchSettings(j)
+	case j.source == "" || j.replay == nil:
+		return c.seedSettings(j)
 	}
 	from, err := filepath.Abs(j.source)
 	if err != nil {
 		from = j.source
 	}
 	if c.Env.Replay != "" {
-		return c.Test.Command(env.Prefix + "REPLAY=" + from)
+		return []string{env.Prefix + "REPLAY=" + from}
 	}
-	return c.Test.Command(env.Prefix + "SCHEDULE=" + from)
+	return []string{env.Prefix + "SCHEDULE=" + from}
 }
 
 // seedSettings returns the variables that repeat the seed of a job. The limit on stalls changes what a seed means.

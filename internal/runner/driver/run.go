@@ -6,7 +6,9 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/actions"
 	"github.com/hmdsefi/faultline/internal/runner/choice"
+	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/postmortem"
 	"github.com/hmdsefi/faultline/internal/runner/report"
 	"github.com/hmdsefi/faultline/internal/runner/run"
@@ -14,10 +16,25 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 )
 
+// addRun adds a run to the summary.
+func (c *State) addRun(j job, passed bool, did report.Totals) {
+	c.Summary.Add(j.pinned, passed, c.withReplays(j, did))
+}
+
+// withReplays gives the examples of a run's warnings their replay command.
+func (c *State) withReplays(j job, did report.Totals) report.Totals {
+	for i := range did.Remarks {
+		if example := &did.Remarks[i].Example; example.Place != "" {
+			example.Replay = c.replayCommand(j, env.Prefix+"TRACE=full") // a run that passes leaves no artifact otherwise
+		}
+	}
+	return did
+}
+
 // pass reports a run that passed.
 func (s *Sweep) pass(t *testing.T, j job, x *run.Result) {
 	t.Helper()
-	s.Summary.Add(j.pinned, true, report.TotalsOf(x))
+	s.addRun(j, true, report.TotalsOf(x))
 	s.Summary.Unchecked, s.Summary.Unused = !x.System.Tally.Checked, x.System.Tally.Unused
 	if j.replay != nil {
 		t.Log("faultline: " + replayed(j.replay, x))
@@ -45,13 +62,13 @@ func (s *Sweep) fail(t *testing.T, j job, r run.Config, x *run.Result) {
 		t.Log("faultline: " + replayed(j.replay, full))
 	}
 	if j.countsAsSeed() {
-		s.Summary.Add(j.pinned, false, report.TotalsOf(full))
+		s.addRun(j, false, report.TotalsOf(full))
 	}
 	if j.resume != nil {
 		if text, err := s.explainer.Resume(c, j.resume, full, x.Failure); err != nil {
 			t.Error("faultline:", err)
 		} else {
-			t.Log("faultline:", text)
+			t.Log("faultline:", actions.Defuse(text))
 		}
 		return
 	}
@@ -60,7 +77,7 @@ func (s *Sweep) fail(t *testing.T, j job, r run.Config, x *run.Result) {
 	}
 	told := s.kind.Explain(s.explainer, c, full, x.Failure)
 	s.reports++
-	t.Log(told.Text)
+	t.Log(actions.Defuse(told.Text))
 	if !told.IsWarning {
 		t.Fail()
 	}

@@ -18,6 +18,7 @@ type runner struct {
 	leakedGoroutine bool // a goroutine of a hanging run is still there
 	failureMasked   bool // the code under test has marked the test as failed
 	dataRaces       dataRaces
+	means           map[string]bool // that its runs have had; nil unless it rechecks findings
 }
 
 // execute makes one run, with crypto/rand seeded for it.
@@ -32,6 +33,11 @@ func (rn *runner) executeUntil(r run.Config, deadline time.Time) *run.Result {
 	x := rn.Options.Execute(r, deadline)
 	rn.leakedGoroutine = rn.leakedGoroutine || x.TimeoutReason != ""
 	rn.dataRaces.addReferences(x.References)
+	if rn.means != nil {
+		for _, m := range meansIn(x) {
+			rn.means[m] = true
+		}
+	}
 	return x
 }
 

@@ -182,9 +182,9 @@ func (l *loop) concludeEnumerated(t *testing.T, r *search.Run, a *attempt) bool 
 func (l *loop) concludeAtSite(t *testing.T, _ *search.Run, a *attempt) bool {
 	t.Helper()
 	if a.run == nil {
-		l.Summary.AddRemarks(a.verdict.Did)
+		l.Summary.AddRemarks(l.withReplays(a.job, a.verdict.Did))
 	} else {
-		l.Summary.AddRemarks(report.TotalsOf(a.run))
+		l.Summary.AddRemarks(l.withReplays(a.job, report.TotalsOf(a.run)))
 	}
 	switch {
 	case a.passed():

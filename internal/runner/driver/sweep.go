@@ -7,6 +7,7 @@ package driver
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"runtime"
 	"testing"
 	"time"
@@ -88,6 +89,9 @@ func New(t *testing.T, kind Kind, opt Options, set *env.Settings) (*Sweep, error
 		Version:   release.Version,
 		Options:   opt.Settings,
 		Env:       set.Used,
+	}
+	if err := c.chooseFindings(); err != nil {
+		return nil, fmt.Errorf("faultline: --finding: %w", err)
 	}
 	s.explainer = c.newExplainer()
 	s.findings = &findings{State: c, runner: s.runner, explainer: s.explainer}

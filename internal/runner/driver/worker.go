@@ -141,6 +141,6 @@ func (w *worker) judge(t *testing.T, r *search.Run) verdict {
 // passedInWorker counts a seed that has passed in a worker.
 func (s *Sweep) passedInWorker(t *testing.T, j job, v *verdict) {
 	t.Helper()
-	s.Summary.Add(j.pinned, true, v.Did)
+	s.addRun(j, true, v.Did)
 	s.results(t, j, &run.Result{End: v.End, Begun: v.Begun})
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/shrinker"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo"
 )
 
 // Nearby is a run that a pin may mean after an edit.
@@ -38,8 +39,8 @@ func Similar(pin *fault.Schedule, duration, quiet time.Duration) iter.Seq2[*faul
 		for n := range maxPinSearch - 1 {
 			s, how := *whole, ""
 			by, kind := int64(n/4), n%4
-			if len(whole.Choices) == 0 {
-				kind |= 2 // there are no fates
+			if !slices.ContainsFunc(whole.Choices, isFate) && (n > 0 || !slices.ContainsFunc(whole.Choices, hasPlace)) {
+				kind |= 2 // nothing can move
 			}
 			switch kind {
 			case 0:
@@ -113,12 +114,20 @@ func fullLength(pin *fault.Schedule, duration, quiet time.Duration) *fault.Sched
 	return &s
 }
 
+// isFate reports whether a choice is about one message or one write of many.
+func isFate(c kernel.Choice) bool {
+	return !choice.OfSetup(c) && !choice.IsShared(c) && !choice.OfScheduler(c) && c.Point != choice.Start
+}
+
+// hasPlace reports whether a choice of the scheduler can also be found by its line. The others have only their keys.
+func hasPlace(c kernel.Choice) bool { return simgo.IsStall(c) || simgo.IsSwitch(c) }
+
 // moveToOccurrence moves the fates of messages and writes to later or earlier ones on the same link
-// or file. It leaves what the setup drew.
+// or file. If by is 0, it also finds the stalls by their lines. It leaves all other choices.
 func moveToOccurrence(choices []kernel.Choice, by int64) []kernel.Choice {
 	out := []kernel.Choice{}
 	for _, c := range choices {
-		if !choice.OfSetup(c) && !choice.IsShared(c) {
+		if isFate(c) || by == 0 && hasPlace(c) {
 			if by < 0 && c.N < uint64(-by) {
 				continue
 			}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/actions"
 	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/env"
@@ -73,7 +74,7 @@ const progressEvery = 2 * time.Second
 // that prints the progress of shrinking.
 func (ex *Explainer) announce(c Case, f *kernel.Failure) (progress func(summary string)) {
 	if c.Heading == nil { // a finding was announced when it was found
-		_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: shrinking %s: %s\n", c.Subtest, artifact.Visible(failure.OneLine(f)))
+		_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: shrinking %s: %s\n", c.Subtest, actions.Defuse(artifact.Visible(failure.OneLine(f))))
 		_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: shrinking %s: it replays with %s\n", c.Subtest, c.ReplayCommand)
 	}
 	last := time.Now()

@@ -42,7 +42,8 @@ func shopSummary() *Summary {
 }
 
 func TestLastScreen(t *testing.T) {
-	rep := Reporter{Test: gotest.Test{Name: "TestShop"}}
+	rep := Reporter{Test: gotest.Test{Name: "TestShop", Dir: "/shop", Flags: []string{"-race"}}}
+	rep.Env = []string{"FAULTLINE_BUDGET=1m", "FAULTLINE_SHRINK=off"}
 	const want = `faultline: TestShop: 2 findings in 435 runs
   1  stale cache  service/order.go:7  POST /orders leaves the old stock [+1 related]
   2  outage                           \x1b[2J a long error a long error a long error a long error a long
@@ -51,9 +52,10 @@ not tried yet: 2 of 6 pairs of steps and 8 bursts; at least 10 runs in all
 more time finishes the search
 report: DIR/index.html
 after a fix: faultline recheck DIR
-if a fix must wait: faultline test --accept
+if a fix must wait: cd /shop && FAULTLINE_BUDGET=1m faultline test --accept -race -run '^TestShop$' .
+  add --finding=N to accept only one finding
 `
-	if got := lastScreen(rep.overview(shopSummary()), "DIR/index.html"); got != want {
+	if got := rep.lastScreen(rep.overview(shopSummary()), "DIR/index.html"); got != want {
 		t.Errorf("got:\n%s\nwant:\n%s", got, want)
 	}
 }

@@ -28,6 +28,9 @@ func (rep *Reporter) Publish(t *testing.T, s *Summary, set *env.Settings) {
 		if t.Failed() && len(all.Findings) == 0 { // it has failed in another way, so nothing may look green
 			return
 		}
+		if len(protocol.FindingsToAccept()) > 0 { // the other findings are still there, and keep their numbers
+			return
+		}
 		job := actions.Current()
 		if job != nil && job.Workspace != "" {
 			replayFrom(all, rep.Test.Dir, job.Relative(rep.Test.Dir))
@@ -38,7 +41,7 @@ func (rep *Reporter) Publish(t *testing.T, s *Summary, set *env.Settings) {
 		}
 		findings := forReview(all)
 		if len(findings) > 0 {
-			s.Review = &protocol.Review{Screen: lastScreen(all, page), Findings: findings, Headlines: s.headlines()}
+			s.Review = &protocol.Review{Screen: rep.lastScreen(all, page), Findings: findings, Headlines: s.headlines()}
 		}
 		// faultline test and faultline sweep have summaries of their own.
 		if job != nil && job.Workspace != "" && !protocol.SweepsReport() && set.Results == "" {
@@ -60,6 +63,9 @@ func replayFrom(all *artifact.Findings, dir, relative string) {
 		for k := range f.Related {
 			move(&f.Related[k].Replay)
 		}
+	}
+	for i := range all.Warnings {
+		move(&all.Warnings[i].Replay)
 	}
 }
 

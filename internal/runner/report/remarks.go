@@ -7,6 +7,7 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/runner/run"
 )
 
 // Warn adds a warning about the whole sweep.
@@ -17,8 +18,13 @@ func (s *Summary) warnings() []artifact.Remark {
 	return append(s.alarms(), asRemarks(s.Faults.warnings(s.Runs-s.Pins))...)
 }
 
-// Alarms returns the warnings that a user should see although the test passes.
-func (s *Summary) Alarms() []string { return briefly(s.alarms()) }
+// Alarms returns the warnings that a user should see although the test passes. A second line has the replay command.
+func (s *Summary) Alarms() (texts []string) {
+	for _, r := range s.alarms() {
+		texts = append(texts, brief(r)+replayLine(r))
+	}
+	return texts
+}
 
 func (s *Summary) alarms() []artifact.Remark {
 	return slices.Concat(asRemarks(s.warned), asRemarks(s.idleParts()), s.remarksByCause(false), asRemarks(s.Trials.Warnings), s.Failovers.remarks(false))
@@ -33,7 +39,10 @@ func (s *Summary) notes() []artifact.Remark {
 func (s *Summary) remarksByCause(wantsNotes bool) (list []artifact.Remark) {
 	first := map[string]int{} // the index for each cause
 	for _, r := range s.Remarks {
-		if r.IsNote != wantsNotes {
+		saysMore := func(other run.Remark) bool { // another run has a better example
+			return other.Text == r.Text && (r.IsNote && !other.IsNote || r.Example.When == "" && other.Example.When != "")
+		}
+		if r.IsNote != wantsNotes || slices.ContainsFunc(s.Remarks, saysMore) {
 			continue
 		}
 		if i, isKnown := first[r.Cause]; isKnown && r.Cause != "" {
@@ -41,7 +50,7 @@ func (s *Summary) remarksByCause(wantsNotes bool) (list []artifact.Remark) {
 			continue
 		}
 		first[r.Cause] = len(list)
-		list = append(list, artifact.Remark{Text: r.String()})
+		list = append(list, artifact.Remark{Text: r.String(), Replay: r.Example.Replay})
 	}
 	return list
 }
@@ -53,21 +62,29 @@ func asRemarks(texts []string) (list []artifact.Remark) {
 	return list
 }
 
-// briefly returns one line for each cause.
-func briefly(list []artifact.Remark) (lines []string) {
-	for _, r := range list {
-		if len(r.Similar) > 0 {
-			r.Text += fmt.Sprintf("; and %d more like it", len(r.Similar))
-		}
-		lines = append(lines, r.Text)
+// brief returns one line for all remarks of a cause.
+func brief(r artifact.Remark) string {
+	if len(r.Similar) > 0 {
+		return r.Text + fmt.Sprintf("; and %d more like it", len(r.Similar))
 	}
-	return lines
+	return r.Text
+}
+
+// replayLabel begins the line with the replay command of a remark.
+const replayLabel = "  replay: "
+
+// replayLine returns a further line with the replay command of a remark, or "".
+func replayLine(r artifact.Remark) string {
+	if r.Replay == "" {
+		return ""
+	}
+	return "\n\t" + replayLabel + artifact.Visible(r.Replay)
 }
 
 // writeRemarks writes each cause after a label, and its further remarks below it.
 func writeRemarks(b *strings.Builder, label string, list []artifact.Remark) {
 	for _, r := range list {
-		b.WriteString("\n\t" + label + artifact.Visible(r.Text))
+		b.WriteString("\n\t" + label + artifact.Visible(r.Text) + replayLine(r))
 		for _, text := range r.Similar {
 			b.WriteString("\n\t  likewise: " + artifact.Visible(text))
 		}

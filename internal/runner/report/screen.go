@@ -2,12 +2,14 @@ package report
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/runner/env"
 )
 
 const (
@@ -17,15 +19,19 @@ const (
 )
 
 // LastScreen returns the summary of a search that is not over yet, and so has no page.
-func (rep *Reporter) LastScreen(s *Summary) string { return lastScreen(rep.overview(s), "") }
+func (rep *Reporter) LastScreen(s *Summary) string { return rep.lastScreen(rep.overview(s), "") }
 
 // lastScreen returns the summary of a search that has failed: its findings, what is left to
 // try, and what to do next. page may be empty.
-func lastScreen(all *artifact.Findings, page string) string {
+func (rep *Reporter) lastScreen(all *artifact.Findings, page string) string {
 	lines := []string{"faultline: " + all.Test + ": " + all.Summary}
 	lines = append(lines, findingRows(all.Findings)...)
 	for _, line := range caveats(all) {
-		lines = append(lines, hanging("", "  ", line, screenWidth)...)
+		if strings.HasPrefix(line, replayLabel) { // a command must stay on one line
+			lines = append(lines, line)
+		} else {
+			lines = append(lines, hanging("", "  ", line, screenWidth)...)
+		}
 	}
 	if page != "" {
 		lines = append(lines, "report: "+page)
@@ -33,18 +39,38 @@ func lastScreen(all *artifact.Findings, page string) string {
 	if all.Recheck != "" {
 		lines = append(lines, "after a fix: "+all.Recheck)
 	}
-	lines = append(lines, "if a fix must wait: faultline test --accept")
+	lines = append(lines, "if a fix must wait: "+rep.acceptCommand())
+	if len(all.Findings) > 1 && all.Recheck != "" {
+		lines = append(lines, "  add --finding=N to accept only one finding")
+	}
 	for i, line := range lines {
 		lines[i] = artifact.Visible(line)
 	}
 	return strings.Join(lines, "\n") + "\n"
 }
 
+// acceptCommand returns the command that repeats the search of a test, and accepts its findings. It works in any directory.
+func (rep *Reporter) acceptCommand() string {
+	in := rep.Test.Recorded()
+	flags := slices.DeleteFunc(in.Args[2:], func(arg string) bool { return arg == "-count=1" })
+	in.Args = append([]string{"faultline", "test", "--accept"}, flags...)
+	for _, setting := range rep.Env {
+		name, _, _ := strings.Cut(strings.TrimPrefix(setting, env.Prefix), "=")
+		if slices.Contains([]string{"BUDGET", "SEEDS", "BASE_SEED", "SITES", "MAX_DELAY", "ARTIFACTS"}, name) {
+			in.Env = append(in.Env, setting)
+		}
+	}
+	return in.String()
+}
+
 // caveats returns the lines that say why there may be more to find.
 func caveats(all *artifact.Findings) []string {
 	lines := progressLines(all.Tried, all.RunsLeft, all.Progress)
-	for _, warning := range briefly(all.Warnings) {
-		lines = append(lines, "WARNING: "+warning)
+	for _, warning := range all.Warnings {
+		lines = append(lines, "WARNING: "+brief(warning))
+		if warning.Replay != "" {
+			lines = append(lines, replayLabel+warning.Replay)
+		}
 	}
 	return lines
 }

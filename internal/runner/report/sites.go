@@ -11,6 +11,7 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/actions"
 	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/env"
@@ -153,7 +154,7 @@ func (c *SiteCoverage) Result() *protocol.Sites {
 func (c *SiteCoverage) publish(t *testing.T) {
 	attr := func(key string, value any) {
 		text, _ := json.Marshal(value) // it has only plain values
-		t.Attr(key, string(text))
+		t.Attr(key, actions.WithoutCommands(string(text), `\u005b`))
 	}
 	result := c.Result()
 	attr(protocol.SitesAttribute, result)

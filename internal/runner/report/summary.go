@@ -11,6 +11,7 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/history"
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/actions"
 	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/env"
@@ -111,23 +112,23 @@ func (s *Summary) Log(t *testing.T, requireSometimes bool, set *env.Settings) {
 	if s.Review != nil {
 		if testing.Verbose() {
 			_, _ = fmt.Fprintln(t.Output(), triedLine(s.tried()))
-			for _, note := range briefly(s.notes()) {
-				_, _ = fmt.Fprintln(t.Output(), "note:", artifact.Visible(note))
+			for _, note := range s.notes() {
+				_, _ = fmt.Fprintln(t.Output(), "note:", actions.Defuse(artifact.Visible(brief(note))))
 			}
 		}
 		if !protocol.SweepsReport() { // faultline test prints it after all tests
-			_, _ = io.WriteString(t.Output(), s.Review.Screen)
+			_, _ = io.WriteString(t.Output(), actions.Defuse(s.Review.Screen))
 		}
 		return
 	}
-	t.Log("faultline: " + s.Text(testing.Verbose()))
+	t.Log("faultline: " + actions.Defuse(s.Text(testing.Verbose())))
 	if !testing.Verbose() && !t.Failed() && protocol.CurrentSuite() == nil { // go test shows no log then; faultline test has its own summary
-		_, _ = fmt.Fprintf(gotest.SummaryOutput(), "faultline: %s: %s\n", t.Name(), s.line())
+		_, _ = fmt.Fprintf(gotest.SummaryOutput(), "faultline: %s: %s\n", t.Name(), actions.Defuse(s.line()))
 		if s.Unchecked {
 			_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: %s passes; %s\n", t.Name(), withoutChecks)
 		}
 		for _, w := range s.Alarms() {
-			_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: %s passes, WARNING: %s\n", t.Name(), w)
+			_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: %s passes, WARNING: %s\n", t.Name(), actions.Defuse(w))
 		}
 	}
 	lacksSeeds := s.hasFailed() || set.OnlySites() && s.Sites != nil

@@ -2,6 +2,7 @@ package run
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/hmdsefi/faultline/human"
 )
@@ -20,26 +21,55 @@ type Remark struct {
 	Cause string
 	// IsMissingFile says that a program has looked for a file that nodes lack, such as in /proc.
 	IsMissingFile bool
+	// Example is a run of a scenario that shows a warning. It is zero for other remarks.
+	Example Example `json:",omitzero"`
+}
+
+// Example says where a user can see what a remark is about.
+type Example struct {
+	When   string // such as "during POST /orders"; empty if the text of the remark names the step, or concerns none
+	Place  string // a line of the service, or else the line of the test that lists the step
+	Replay string // the command; only the driver can set it
+}
+
+// suffix returns what the text of a remark lacks of its example, such as "; see store.go:20, during POST /orders".
+func (e Example) suffix(text string) string {
+	switch hasPlace := strings.Contains(text, e.Place); {
+	case hasPlace && e.When == "":
+		return ""
+	case hasPlace:
+		return "; it begins " + e.When
+	case e.When == "":
+		return "; see " + e.Place
+	}
+	return "; see " + e.Place + ", " + e.When
 }
 
 // String is like "n1 was refused the system call chroot (40 times in 3 runs)".
 func (r Remark) String() string {
-	if r.Times == 0 {
-		return fmt.Sprintf("%s (in %s)", r.Text, human.Plural(r.Runs, "run"))
+	text := r.Text + r.Example.suffix(r.Text)
+	switch {
+	case r.Runs == 0 && r.Times == 0: // it is about the whole test
+		return text
+	case r.Times == 0:
+		return fmt.Sprintf("%s (in %s)", text, human.Plural(r.Runs, "run"))
 	}
 	times := human.Plural(r.Times, "time")
 	if r.Most {
 		times = fmt.Sprintf("up to %d", r.Times)
 	}
-	return fmt.Sprintf("%s (%s in %s)", r.Text, times, human.Plural(r.Runs, "run"))
+	return fmt.Sprintf("%s (%s in %s)", text, times, human.Plural(r.Runs, "run"))
 }
 
-// AddRemark adds r to those with the same text.
+// AddRemark adds r to those with the same text and the same line. It keeps the first example.
 func AddRemark(list []Remark, r Remark) []Remark {
 	for i := range list {
 		x := &list[i]
-		if x.Text != r.Text {
+		if x.Text != r.Text || x.Example.Place != r.Example.Place {
 			continue
+		}
+		if x.Example.Replay == "" {
+			x.Example = r.Example
 		}
 		x.Runs += r.Runs
 		if r.Most {

@@ -145,6 +145,7 @@ type Tally struct {
 	Hint         string            // says how to get a server that it has dialed in vain; may be empty
 	Refusal      string            // why the simulation could not go on with that test; may be empty
 	Checked      bool              // there are checks that can fail
+	Checks       []string          // the names of the declared checks, sorted
 	Unused       []string          // warnings of what the setup has and no fault uses
 	Restarts     []RestartsCheck   // checks that run only at certain moments
 	Exceptions   []Exception       // results that checks have tolerated

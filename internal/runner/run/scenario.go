@@ -9,6 +9,8 @@ type Scenario struct {
 	Suspect string `json:"-"`
 	// StruckLine is the innermost line of the call that the only fault of a failed run has broken. It may be empty.
 	StruckLine string `json:"-"`
+	// Harmed names the request that a shutdown has dropped, with its response. It may be empty.
+	Harmed string `json:"-"`
 	// HasHungUp says that the customer has hung up on a request by itself, which no schedule shows.
 	HasHungUp bool `json:"-"`
 	// HasSignaled says that the run has sent SIGTERM as a side of a race, which is no fault of its schedule.

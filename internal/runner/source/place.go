@@ -1,6 +1,7 @@
 package source
 
 import (
+	"math"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -79,3 +80,21 @@ func LinesUpTo(place string, fileOf func(place string) string) []string {
 }
 
 var lineNumber = regexp.MustCompile(`\S+\.go:(\d+)$`)
+
+// EnclosingFunction returns the place at which the innermost function around a place begins, which can be a literal.
+// It returns the place's file if its source cannot be read.
+func EnclosingFunction(place string, fileOf func(place string) string) string {
+	lines := LinesUpTo(place, fileOf)
+	depth := func(line string) int { return len(line) - len(strings.TrimLeft(line, " \t")) }
+	shallowest := math.MaxInt
+	for i, line := range slices.Backward(lines) {
+		if strings.TrimSpace(line) == "" || depth(line) >= shallowest {
+			continue
+		}
+		shallowest = depth(line)
+		if strings.HasPrefix(line, "func ") || i < len(lines)-1 && strings.Contains(line, "func(") {
+			return FileIn(place) + ":" + strconv.Itoa(i+1)
+		}
+	}
+	return FileIn(place)
+}

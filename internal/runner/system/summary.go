@@ -7,6 +7,7 @@ import (
 
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/accepted"
+	"github.com/hmdsefi/faultline/internal/actions"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/driver"
 	"github.com/hmdsefi/faultline/internal/runner/env"
@@ -70,7 +71,7 @@ func (k *Kind) reportAccepted() {
 	}
 	if s.Summary.Accepted > 0 && len(s.Summary.Findings) == 0 {
 		s.T.Logf("faultline: %s had only accepted failures, and may have ended early:\n%s",
-			human.Plural(s.Summary.Accepted, "run"), strings.Join(slices.Concat(told.Met, told.New), "\n"))
+			human.Plural(s.Summary.Accepted, "run"), actions.Defuse(strings.Join(slices.Concat(told.Met, told.New), "\n")))
 	}
 	if err := protocol.ReportToCommand(protocol.Report{Package: s.Test.Package, Sweep: told}); err != nil {
 		s.T.Error("faultline:", err)

@@ -25,6 +25,9 @@ type access struct {
 	at           kernel.Time
 	read         string // names the latest read of the scenario's client
 
+	// failedFiles has the names in a call to a file that has failed, as its objects would have them.
+	failedFiles []string
+
 	// These fields are set for a statement. Only a statement to a server has a connection.
 	connection fact.Connection
 	text       string // with its values
@@ -89,6 +92,13 @@ func accessesOf(records iter.Seq[kernel.Record]) (all accesses) {
 		}
 		if caller, ok := fact.From.Of(&r); ok && !caller.InDatabase {
 			all = append(all, fileAccess(&r, caller.Lines))
+		}
+		lookups, _ := fact.NotFound.Of(&r)
+		for _, l := range lookups { // A stat or a removal that finds no file has no record of its own.
+			if l.From != nil && !l.From.InDatabase {
+				missing := []string{l.Node + ":" + l.File}
+				all = append(all, access{by: actorOf(l.Node, l.For, l.By), lines: l.From.Lines, isFile: true, failedFiles: missing})
+			}
 		}
 		packet, _ := fact.Sent.Of(&r)
 		sender := actorOf(packet.Dialer, packet.For, packet.Writer)
@@ -175,12 +185,28 @@ func noteResult(all []access, r *kernel.Record) {
 	}
 }
 
+// endOfFile is the outcome of a read that has reached the end.
+const endOfFile = "eof"
+
 // fileAccess returns the access of a disk's record. It has no object if the call neither reads nor changes a file.
 func fileAccess(r *kernel.Record, lines []string) access {
 	task, _ := fact.For.Of(r)
 	by, _ := fact.By.Of(r)
 	a := access{by: actorOf(r.Node, task, by), lines: lines, isFile: true}
+	var names []string
+	for _, key := range []string{"file", "to"} {
+		if name, ok := r.Get(key); ok {
+			names = append(names, r.Node+":"+name.Text)
+		}
+	}
+	if outcome, _ := r.Get("outcome"); outcome.Text != "" && outcome.Text != endOfFile {
+		a.failedFiles = names
+	}
 	switch r.Kind {
+	case "disk/mkdir":
+		if a.Changes = a.failedFiles == nil; !a.Changes { // Programs make sure of their directories all the time.
+			return a
+		}
 	case "disk/open":
 		_, isCreated := r.Get("created")
 		isEmptied, _ := fact.Emptied.Of(r)
@@ -191,10 +217,8 @@ func fileAccess(r *kernel.Record, lines []string) access {
 	default:
 		return a
 	}
-	for _, key := range []string{"file", "to"} {
-		if name, ok := r.Get(key); ok {
-			a.Objects = append(a.Objects, fact.Object{Name: r.Node + ":" + name.Text})
-		}
+	for _, name := range names {
+		a.Objects = append(a.Objects, fact.Object{Name: name})
 	}
 	return a
 }

@@ -130,6 +130,9 @@ func symptomsOf(x *run.Result) finding.Cause {
 	if len(c.Steps)+len(c.Fields) == 0 { // such as a reference run that has failed
 		c.Promise += ": " + withoutValues(x.Failure.Message)
 	}
+	if harmed := x.Scenario.Harmed; harmed != "" {
+		c.Harmed = []string{harmed}
+	}
 	if suspect := x.Scenario.Suspect; suspect != "" {
 		c.Code = []string{suspect}
 	}

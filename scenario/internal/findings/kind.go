@@ -16,6 +16,8 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/search"
 	"github.com/hmdsefi/faultline/internal/runner/system"
+	"github.com/hmdsefi/faultline/scenario/internal/judge"
+	"github.com/hmdsefi/faultline/scenario/internal/script"
 )
 
 // Engine plays the runs of a scenario.
@@ -26,6 +28,10 @@ type Engine interface {
 	Strategy(baseSeed uint64) search.Trials
 	// Near returns the schedules that a pin may mean after the steps have changed, and how each differs from the pin.
 	Near(pin *fault.Schedule) []pins.Nearby
+	// Script returns the steps and the reads that the test lists. It returns nil before the first run.
+	Script() *script.Scenario
+	// Spec returns what the reference runs have shown of them.
+	Spec() *judge.Spec
 	run.Cache
 }
 
@@ -50,11 +56,11 @@ var nodeNames = run.NodeNames{"customer": "client"}
 func (k *Kind) Prepare(s *driver.Sweep) (driver.Policy, error) {
 	policy, err := k.Kind.Prepare(s)
 	policy.References, policy.Postpones, policy.HasShortSchedules = k.Engine, true, true
-	policy.HasExactNeighbors = true
+	policy.HasExactNeighbors, policy.Means = true, k.means
 	k.HasOverview, policy.GoesOnAfterFindings = true, false // Options.KeepGoing decides
 
 	execute := k.Engine.Wrap(s.Options.Execute)
-	s.Options.Execute = func(c run.Config, deadline time.Time) *run.Result { return forReports(execute(c, deadline)) }
+	s.Options.Execute = func(c run.Config, deadline time.Time) *run.Result { return k.forReports(execute(c, deadline)) }
 	s.Summary.NodeNames = nodeNames
 	s.Summary.ExpectsRefusals = true // a scenario checks its steps itself
 	s.Summary.HasSites = true        // faultline sweep must enumerate its trials, even if it has no faults
@@ -62,15 +68,13 @@ func (k *Kind) Prepare(s *driver.Sweep) (driver.Policy, error) {
 }
 
 // forReports completes the result of a run.
-func forReports(x *run.Result) *run.Result {
+func (k *Kind) forReports(x *run.Result) *run.Result {
 	x.IsFinal = x.SetupErr != nil // all runs rely on the same reference runs
 	if x.System == nil {
 		return x
 	}
 	x.System.Words.NodeNames = nodeNames
-	for i, r := range x.System.Tally.Remarks { // The reference runs have shown that the steps work without a missing file.
-		x.System.Tally.Remarks[i].IsNote = r.IsNote || r.IsMissingFile
-	}
+	addExamples(x, k.Engine.Script())
 	return x
 }
 
@@ -106,6 +110,7 @@ func (k *Kind) Summarize(end driver.Ending) {
 	if hasTrials && s.Env.OwnSeeds() {
 		s.Summary.Trials = end.Claim.Trials
 		s.Summary.Trials.Notes = append(s.Summary.Trials.Notes, s.Summary.Sites.Limits()...)
+		k.addExamplesOfSetup()
 		s.Summary.Lines = s.Summary.Account()
 	}
 	k.Publish(end)

@@ -35,6 +35,7 @@ func (f *inquiry) locate(try variant.Try, full *run.Result, all accesses) {
 		f.locateWrites(all, all.ofBlamedSteps(full))
 	}
 	f.blameCache(all)
+	f.noteOrigin(full)
 }
 
 // pointAt makes one line the location, and lets it join other failures.

@@ -12,6 +12,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/system"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/kernel/fact"
+	nodes "github.com/hmdsefi/faultline/scenario/internal/system"
 )
 
 // strike is a fault that has fired at a call.
@@ -32,7 +33,7 @@ func lastStrike(x *run.Result) (last strike, ok bool) {
 		}
 		last, ok = strike{at: at}, true
 		last.endsCaller = system.TriggerOf(f.Kind) >= finding.Kill && slices.Contains(f.Nodes, place.Node)
-		isClient := failure.KeyOf(x.Failure).Breach != nil && place.Node == x.Failure.Node
+		isClient := place.Node == nodes.CustomerNode
 		if !isClient && place.Op != kernel.OpAnswer {
 			last.stack = place.Lines
 		}
@@ -108,7 +109,7 @@ func (f *inquiry) pointAtDroppedError(stack []string, role finding.Role) {
 // it. It reports whether there is such a write.
 func (f *inquiry) locateGap(all accesses, struck strike, role finding.Role) bool {
 	latest, _ := all.last(func(a access) bool { return a.at <= struck.at && a.sharesCallerWith(struck.stack) })
-	write, ok := all.last(func(a access) bool {
+	isApart := func(a access) bool {
 		isOpen := a.transaction != "" && a.transaction == latest.transaction && !latest.isCommit()
 		if !a.isWrite() || a.by != latest.by || a.at > struck.at || isOpen {
 			return false
@@ -116,11 +117,40 @@ func (f *inquiry) locateGap(all accesses, struck strike, role finding.Role) bool
 		i, k := fork(struck.stack, a.lines)
 		// One function takes several calls to replace one file.
 		return !slices.Equal(a.lines, struck.stack) && (!a.isFile || i+k > 0)
-	})
-	if ok {
-		f.pointBetween(all, side{struck.stack, role}, side{write.lines, finding.Write})
 	}
-	return ok
+	write, ok := all.last(isApart)
+	if !ok {
+		return false
+	}
+	// The transaction must begin at the first write, so the function that leads to all writes has to change.
+	for _, earlier := range slices.Backward(all) {
+		if !isApart(earlier) || !all.areReadLater(earlier) {
+			continue
+		}
+		known, _ := fork(struck.stack, write.lines)
+		if i, _ := fork(struck.stack, earlier.lines); i > known && !all.dispatchAt(struck.stack[i]) {
+			write = earlier
+		}
+	}
+	f.pointBetween(all, side{struck.stack, role}, side{write.lines, finding.Write})
+	return true
+}
+
+// areReadLater reports whether another actor reads the data of a write afterward. Nobody reads a log.
+func (all accesses) areReadLater(write access) bool {
+	return slices.ContainsFunc(all, func(a access) bool { return a.at > write.at && a.by != write.by && !a.Changes && a.touches(write) })
+}
+
+// dispatchAt reports whether a line calls different functions for different requests, as a middleware does.
+// Its own writes, such as to a session, belong to no step.
+func (all accesses) dispatchAt(line string) bool {
+	callees := map[string]bool{}
+	for _, a := range all {
+		if i := slices.Index(a.lines, line); i > 0 {
+			callees[source.EnclosingFunction(a.lines[i-1], source.FileOf)] = true
+		}
+	}
+	return len(callees) > 1
 }
 
 // sharesCallerWith reports whether an access can belong to the same request as a stack.

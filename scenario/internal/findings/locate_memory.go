@@ -58,7 +58,8 @@ func (f *inquiry) locateInMemory(try variant.Try, full *run.Result, all accesses
 	}
 	opens, closes := rolesOfWindow(f.Cause.Damage)
 	f.pointBetween(all, side{visits[first-1].stack, opens}, side{visits[last].stack, closes})
-	if !isProven {
+	// A window within one line has no read and no write. That line can be a lookup that many requests share.
+	if !isProven || f.Location.At.Place == f.Location.Other.Place {
 		f.Cause.Places = nil
 	}
 	return true

@@ -11,7 +11,7 @@ import (
 	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
-// locateRace points at a stale read with its write, or else at the line that was overtaken.
+// locateRace points at a stale read with its write, at a failed access with the write of its rival, or else at the line that was overtaken.
 func (f *inquiry) locateRace(try variant.Try, full *run.Result, all accesses) {
 	if len(f.Cause.Steps) > 0 {
 		f.Cause.Race = fmt.Sprint(full.Failure.Check, f.Cause.Deviations, f.Cause.Outage)
@@ -25,6 +25,12 @@ func (f *inquiry) locateRace(try variant.Try, full *run.Result, all accesses) {
 	}
 	if failed, ok := fatalStatement(all); ok && f.Cause.Damage == finding.ServerError {
 		f.Location = all.locationOf(failed.lines, finding.FailedStatement)
+		if rival, ok := all.rivalOf(failed, raceBeginning(full, all, failed)); ok {
+			f.Location.Other = all.locationOf(rival.lines, finding.RivalsWrite).At
+		}
+		return
+	}
+	if f.locateFailedAccess(full, all) {
 		return
 	}
 	// The trace has no accesses to memory. There, a number or a list that falls short is the only sign.

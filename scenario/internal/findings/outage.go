@@ -32,6 +32,25 @@ func (f *inquiry) explainOutage(full *run.Result, all accesses) {
 	}
 }
 
+// noteOrigin says where an outage has begun, if only its response identifies it. A run with several faults does not show that.
+func (f *inquiry) noteOrigin(full *run.Result) {
+	c := &f.Cause
+	if !c.IsBareOutage() || firedFaults(full) > 1 {
+		return
+	}
+	c.During = c.Requests()
+	if struck, ok := lastStrike(full); ok && len(c.During) == 0 {
+		if op, ok := operationBefore(struck.at, full); ok && isOpenAt(struck.at, op) {
+			c.During = []string{op.Function}
+		}
+	}
+	for _, line := range []finding.Line{f.Location.At, f.Location.Other} {
+		if line.Place != "" && len(c.Places) > 0 { // Otherwise the location is only a guess.
+			c.Lines = append(c.Lines, line.Place)
+		}
+	}
+}
+
 // goOnAfter reports whether the lines of a failed statement have succeeded later.
 func (all accesses) goOnAfter(failed access) bool {
 	last, _ := all.last(func(a access) bool { return slices.Equal(a.lines, failed.lines) && len(a.Objects) > 0 })

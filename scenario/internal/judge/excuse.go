@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/hmdsefi/faultline/scenario/internal/state"
@@ -21,7 +22,8 @@ func (j *judge) unlessFileErrorExcuses(f *Failure) *Failure {
 	if !j.history.HasFileError || f.Promise == EveryJobEnds || slices.ContainsFunc(opsOf(j.history.Groups), hangs) {
 		return f
 	}
-	j.tolerate(fileError)
+	harm, _, _ := strings.Cut(cmp.Or(f.Headline, f.Message), "\n")
+	j.tolerate(fileError, harm)
 	j.verdict.IsEndUnknown = true
 	return nil
 }

@@ -58,6 +58,7 @@ type Failure struct {
 	IsLost bool          // the state is as it was before the step
 	IsRace bool          // two requests must overlap
 	Outage string        // where requests wait, or how they fail; may be empty
+	Harmed string        // the request with its response, if the outage names only a line that all requests share
 
 	IsPartlyLost bool     // the step has succeeded, and has only some of its effects
 	OtherJobs    []string // see [JobRun.Others]

@@ -51,6 +51,7 @@ func (j *judge) shutdownsAreGraceful() *Failure {
 			message := fmt.Sprintf("%s drops a request after SIGTERM\n%s got %v, although its handler had begun\n"+
 				"wait for the running handlers before you close what they use, or respond with 503", s.Server, got.Request, got)
 			f := &Failure{Promise: Drains, Subject: s.Server, Message: message, Outage: "the shutdown of " + s.Handler}
+			f.Harmed = got.Request + " gets " + got.status()
 			return f.headed("%s drops a request: %s gets %s", s.Server, got.Request, got.status())
 		}
 	}

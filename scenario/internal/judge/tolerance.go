@@ -240,7 +240,7 @@ var tolerances = [...]struct {
 		what:     "A file error does other harm than a runtime error or a hang.",
 		reason:   "Few services promise to survive a failing disk. `fault.BadCalls()` makes that promise.",
 		severity: Warning,
-		format: "the service mishandles an error of a file operation; add fault.BadCalls() to " +
+		format: "the service mishandles an error of a file operation: %s; add fault.BadCalls() to " +
 			"World.Faults to get each such error as a finding",
 	},
 

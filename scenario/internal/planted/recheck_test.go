@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"testing"
 
+	"github.com/hmdsefi/faultline/internal/recheck"
 	"github.com/hmdsefi/faultline/scenario"
 )
 
@@ -27,9 +28,12 @@ var wallet = service{
 				set(get() + 1)
 			}
 		})
-		a.show("GET /", func() any { return object{"total": total} })
+		a.show("GET /", func() any { return object{"total": total, "isUsed": total > 0} })
 	},
-	steps: func(_ *scenario.Scenario, api *scenario.API) {
+	steps: func(s *scenario.Scenario, api *scenario.API) {
+		if walletEdit == "ignore" {
+			s.Ignore("total")
+		}
 		api.Step("POST /", "rent"+walletEdit)
 		api.Read("GET /")
 	},
@@ -47,10 +51,19 @@ func TestRecheckTellsAFixFromAnEdit(t *testing.T) {
 	if len(lists) != 1 {
 		t.Fatalf("the search has left the lists %q, want one:\n%s", lists, output)
 	}
-	for form, want := range map[string]string{"bug": "1: still there: it fails in another run", "fixed": "1: fixed"} {
-		output, err := accepting(t, "", form, "EDIT=1", "FAULTLINE_RECHECK="+lists[0]).CombinedOutput()
-		if (err != nil) != (form == "bug") || !regexp.MustCompile(want).Match(output) {
-			t.Errorf("the form %q has ended with the error %v, and must print %q:\n%s", form, err, want, output)
+	list, err := recheck.Read(lists[0])
+	must(err)
+	// The form and the variable stand for another program.
+	list.Program = &recheck.Program{Binary: "another", Variables: map[string]string{"EDIT": ""}}
+	must(list.Write(lists[0]))
+	for _, c := range []struct{ form, edit, want string }{
+		{"bug", "1", `1: still there: it fails in another run.*\n.*the failure is: two POST / at once .*, at recheck_test.go`},
+		{"fixed", "1", "1: fixed"},
+		{"bug", "ignore", "1: unclear: .* no longer has .*total in GET /"},
+	} {
+		output, err := accepting(t, "", c.form, "EDIT="+c.edit, "FAULTLINE_RECHECK="+lists[0]).CombinedOutput()
+		if (err != nil) != (c.form == "bug") || !regexp.MustCompile(c.want).Match(output) {
+			t.Errorf("%+v has ended with the error %v:\n%s", c, err, output)
 		}
 	}
 }

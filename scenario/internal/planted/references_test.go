@@ -73,7 +73,7 @@ func TestRestartLosesANumber(t *testing.T) {
 			a.show("GET /", func() any { return object{"orders": orders, "served": served} })
 		},
 		bug:   `cents in GET / is 0, not 350`,
-		fixed: `count as statistics and are not compared: served in GET /\n`,
+		fixed: `count as statistics and are not compared: served in GET /;`,
 	}.check(t)
 }
 

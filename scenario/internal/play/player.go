@@ -192,6 +192,7 @@ func (p *Player) Result(at *run.AtSites) (run.Scenario, run.References) {
 	result := run.Scenario{HasHungUp: p.System.HasHungUp, HasSignaled: p.System.HasSignaled}
 	if p.Failure != nil {
 		result.OtherJobs, result.StruckLine = p.Failure.OtherJobs, p.System.StruckLine()
+		result.Harmed = p.Failure.Harmed
 	}
 	for _, key := range append(p.used, model.LearningKey) {
 		maps.Copy(references.SharedWork, p.Model.ReferenceWork[key])

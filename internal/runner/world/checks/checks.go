@@ -4,6 +4,7 @@ package checks
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"sync/atomic"
 
@@ -92,6 +93,7 @@ func (s *Set) Reserve(call, name string, given bool) bool {
 func (s *Set) Report(system *run.System, branches []kernel.Branch) {
 	system.Tally.Coverage = s.coverage(branches)
 	system.Tally.Checked = s.programs.Test != nil || s.Any()
+	system.Tally.Checks = slices.Sorted(maps.Keys(s.names))
 	system.Tally.Restarts = s.restarts
 	system.Tally.Exceptions = s.exceptions
 	system.Tally.ReadBacks = s.readBacks

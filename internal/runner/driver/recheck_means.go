@@ -1,0 +1,64 @@
+package driver
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/finding"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+)
+
+// A run that passes says nothing of a finding if the test has lost the step, the check or the fault that has shown it.
+// These are the finding's means. Each is a phrase that can follow "the test no longer has".
+
+// meansIn returns all means that a run has.
+func meansIn(x *run.Result) []string {
+	all := func(string) bool { return true }
+	return meansWith(x, all, func(fault.Kind) bool { return true })
+}
+
+// meansOfFailure returns the means that a failed run has used.
+func meansOfFailure(x *run.Result) []string {
+	hasFailed := func(check string) bool { return check == x.Failure.Check }
+	return meansWith(x, hasFailed, func(kind fault.Kind) bool {
+		return slices.ContainsFunc(x.System.Injector.Faults(), func(f fault.Fault) bool { return f.Kind == kind && f.Outcome == fault.Fired })
+	})
+}
+
+// meansWith returns the operations and the nodes of a run, with some of its checks and its rules for faults.
+func meansWith(x *run.Result, wantsCheck func(name string) bool, wantsFault func(fault.Kind) bool) (means []string) {
+	if x.System == nil || x.System.Sim == nil {
+		return nil
+	}
+	isListed := map[string]bool{}
+	for op := range x.System.History.All() {
+		if !isListed[op.Function] {
+			isListed[op.Function], means = true, append(means, fmt.Sprintf("the operation %q", op.Function))
+		}
+	}
+	for _, node := range x.System.Sim.Nodes() {
+		means = append(means, "the node "+node.Name())
+	}
+	for _, check := range x.System.Tally.Checks {
+		if wantsCheck(check) {
+			means = append(means, fmt.Sprintf("the check %q", check))
+		}
+	}
+	for _, rule := range slices.Concat(x.System.Rules, x.System.Tally.ServiceRules) {
+		if wantsFault(rule.Kind) {
+			means = append(means, fmt.Sprint("a rule for the fault ", rule.Kind))
+		}
+	}
+	return means
+}
+
+// meansOfCauses returns the means that only the kind of test knows.
+func (c *State) meansOfCauses(causes ...finding.Cause) (means []string) {
+	for _, cause := range causes {
+		if c.policy.Means != nil {
+			means = append(means, c.policy.Means(cause)...)
+		}
+	}
+	return means
+}
