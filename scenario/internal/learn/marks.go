@@ -19,7 +19,7 @@ func (l *learner) learnMarks() error {
 		for _, got := range l.answersTo(i) {
 			marks.KeepThoseOf(got.Body)
 		}
-		if isEnvelope := marks.DropData(step.ID, l.States); len(marks) > 0 && !isEnvelope {
+		if isEnvelope := marks.DropData(step.ID, l.States, i); len(marks) > 0 && !isEnvelope {
 			l.checkMarksByRepeat(i, marks)
 		}
 		l.Steps[i].Marks = marks

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"unicode"
 )
 
 // Marks has the members with which a JSON object says that its request has succeeded, such as "success": true.
@@ -36,51 +37,63 @@ func (m Marks) KeepThoseOf(body []byte) {
 	maps.DeleteFunc(m, func(name string, value any) bool { return got[name] != value })
 }
 
-// DropData drops the members that are data of the service, and no marks. request is the text of the request, and states has
-// what the reads show after each step. DropData reports whether the remaining marks wrap the responses to reads too.
-func (m Marks) DropData(request string, states []*State) (isEnvelope bool) {
-	wrapsRead := map[string]bool{}
-	maps.DeleteFunc(m, func(name string, value any) bool {
-		var isData bool
-		wrapsRead[name], isData = roleInReads(name, value, states)
-		return isData
-	})
+// DropData drops the members that are data of the service, and no marks. request is the text of the request. states has what
+// the reads show before each step, and step is the index of the request. DropData reports whether the remaining marks are an
+// envelope: the reads have them even before the step.
+func (m Marks) DropData(request string, states []*State, step int) (isEnvelope bool) {
 	maps.DeleteFunc(m, func(name string, value any) bool {
 		text, isText := value.(string)
-		_, isFlag := value.(bool)
-		isShown := isText && slices.ContainsFunc(states, func(s *State) bool { return s.Shows(text) })
 		isInput := isText && strings.Contains(request, text) || strings.Contains(request, `"`+name+`"`)
-		isAmount := !isText && !isFlag && textOf(value) != "0" && textOf(value) != "200"
-		return isInput || !wrapsRead[name] && (isShown || isAmount)
+		return isInput || changesInReads(name, value, states)
 	})
-	for name := range m {
-		isEnvelope = isEnvelope || wrapsRead[name]
-	}
-	if isEnvelope {
-		maps.DeleteFunc(m, func(name string, _ any) bool { return !wrapsRead[name] })
-	}
-	return isEnvelope
+	envelope := maps.Clone(m)
+	maps.DeleteFunc(envelope, func(name string, value any) bool { return !wrapsRead(name, value, states[step]) })
+	maps.DeleteFunc(m, func(name string, value any) bool {
+		if len(envelope) > 0 {
+			return envelope[name] == nil
+		}
+		return !mayAffirm(value) || isPartOfItem(name, value, states)
+	})
+	return len(envelope) > 0
 }
 
-// roleInReads says whether some read has the same member at its top, and whether the reads have that member as data.
-// It is data if it is nested, or if it has two values beside the same other members. An error has other members.
-func roleInReads(name string, value any, states []*State) (wraps, isData bool) {
+// mayAffirm reports whether a value is true or a word. A number, a text with digits and false are usually data.
+func mayAffirm(value any) bool {
+	if flag, isFlag := value.(bool); isFlag {
+		return flag
+	}
+	return !strings.ContainsFunc(textOf(value), unicode.IsDigit)
+}
+
+// wrapsRead reports whether some read has a member at its top. value must be a scalar.
+func wrapsRead(name string, value any, s *State) bool {
+	return slices.ContainsFunc(s.Answers, func(a Answer) bool { return childOf(a.Value, memberStep(name)) == value })
+}
+
+// isPartOfItem reports whether the reads show the name or the word of a member, and never that member at their top.
+func isPartOfItem(name string, value any, states []*State) bool {
+	word, _ := value.(string)
+	shows := func(s *State) bool {
+		return word != "" && s.Shows(word) || slices.ContainsFunc(s.Answers, func(a Answer) bool { return hasMember(a.Value, name) })
+	}
+	wraps := func(s *State) bool { return wrapsRead(name, value, s) }
+	return slices.ContainsFunc(states, shows) && !slices.ContainsFunc(states, wraps)
+}
+
+// changesInReads reports whether a read has two values for a member, beside the same other members. An error has other members.
+func changesInReads(name string, value any, states []*State) bool {
 	var alike, unlike []string
 	for _, s := range states {
 		for _, a := range s.Answers {
 			members, _ := a.Value.(map[string]any)
-			switch other, has := members[name]; {
-			case has && kindOf(other) == scalar && other == value:
+			if other, has := members[name]; other == value {
 				alike = append(alike, shapeOf(a.Read, members))
-			case has:
+			} else if has {
 				unlike = append(unlike, shapeOf(a.Read, members))
-			default:
-				isData = isData || hasMember(a.Value, name)
 			}
 		}
 	}
-	changes := slices.ContainsFunc(unlike, func(outline string) bool { return slices.Contains(alike, outline) })
-	return len(alike) > 0, changes || len(alike) == 0 && (isData || len(unlike) > 0)
+	return slices.ContainsFunc(unlike, func(shape string) bool { return slices.Contains(alike, shape) })
 }
 
 // shapeOf names a read and its members that have a value.

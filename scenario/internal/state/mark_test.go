@@ -22,7 +22,9 @@ func TestMarksAreNoData(t *testing.T) {
 	}{
 		"a flag":              {`{"ok": true}`, []string{`[]`}, "ok"},
 		"a word":              {`{"status": "done"}`, []string{`[]`}, "status"},
-		"a code":              {`{"code": 0, "count": 3}`, []string{`[]`}, "code"},
+		"usually data":        {`{"left": 0, "full": false}`, []string{`[]`}, ""},
+		"a new item":          {`{"id": 1, "no": "T-1"}`, []string{``, `{"id": 1, "no": "T-1"}`}, ""},
+		"a wrapped item":      {`{"status": "ok", "id": 1}`, []string{``, `{"status": "ok", "id": 1}`}, "status"},
 		"an envelope":         {`{"code": 1, "cached": false}`, []string{`{"code": 1, "data": []}`}, "code"},
 		"a read that fails":   {`{"ok": true}`, []string{`{"ok": false, "error": "none"}`, `{"ok": true, "n": 1}`}, "ok"},
 		"a part of an item":   {`{"active": true}`, []string{`[{"active": true}]`}, ""},
@@ -32,7 +34,7 @@ func TestMarksAreNoData(t *testing.T) {
 		"no object":           {`true`, []string{`[]`}, ""},
 	} {
 		marks := ScalarsOf([]byte(c.response))
-		marks.DropData(`POST /items {"name": "tea"}`, statesWith(c.reads...))
+		marks.DropData(`POST /items {"name": "tea"}`, statesWith(c.reads...), 0)
 		if got := strings.Join(slices.Sorted(maps.Keys(marks)), " "); got != c.want {
 			t.Errorf("%s: got the marks %q, want %q", name, got, c.want)
 		}
