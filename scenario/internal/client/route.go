@@ -27,6 +27,7 @@ type Router struct {
 	Explores bool
 
 	// These fields are about the latest request.
+	Latest     int // the replica that was asked last
 	PassedOver []model.Refusal
 	HasWaited  bool // because no replica has accepted it at first
 
@@ -68,7 +69,7 @@ func (c *Client) Call(a *script.Action, s script.Session, replica int) *script.A
 // askInTurn returns the first response that is no refusal, or else the last refusal.
 func (c *Client) askInTurn(a *script.Action, first int, call func(replica int) *script.Answer) (got *script.Answer, isRefusal bool) {
 	for _, replica := range c.replicasFor(a, first) {
-		got = call(replica)
+		got, c.Router.Latest = call(replica), replica
 		if got.Status < http.StatusMultipleChoices && got.OK() || a.Stream != nil {
 			return got, false
 		}
@@ -96,12 +97,16 @@ func (c *Client) replicasFor(a *script.Action, first int) (replicas []int) {
 	if c.System.Now() >= c.Router.OutagesEnd {
 		return replicas
 	}
-	hosts := a.API.Hosts()
-	running := slices.DeleteFunc(slices.Clone(replicas), func(i int) bool { return c.System.IsAway(hosts[i]) })
+	running := slices.DeleteFunc(slices.Clone(replicas), func(i int) bool { return c.IsAway(a, i) })
 	if len(running) == 0 {
 		return replicas[:1]
 	}
 	return running
+}
+
+// IsAway reports whether a replica of a request's API is down or paused.
+func (c *Client) IsAway(a *script.Action, replica int) bool {
+	return a.API != nil && c.System.IsAway(a.API.Hosts()[replica%len(a.API.Replicas)])
 }
 
 func (c *Client) isRead(a *script.Action) bool { return slices.Contains(c.Reads, a) }

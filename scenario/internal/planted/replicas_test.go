@@ -6,6 +6,8 @@ import (
 	"io"
 	"math/rand/v2"
 	"net/http"
+	"net/url"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -170,6 +172,51 @@ func TestLongOutage(t *testing.T) {
 	quickLook := []string{"FAULTLINE_SITES=", "FAULTLINE_BUDGET=1ms"}
 	expect(t, "fixed", `\d+ of \d+ failovers(?s:.*)faultline/workload(?s:.*)for minutes [1-9]`, quickLook...)
 	expect(t, "bug", `seed: +0x\w+:failover\.[\d.]+_long-`, append(quickLook, "FAULTLINE_KEEP_GOING=0")...)
+}
+
+// Two replicas take writes on their own, and the write with the higher logical clock wins. That is no bug, although
+// a step on one side of a partition can then lose against an earlier step on the other side.
+func TestLastWriterWins(t *testing.T) {
+	if searchesCluster(t, 40, func(w *faultline.World, s *scenario.Scenario, _ bool) {
+		w.Faults(fault.Default().Only(fault.Isolate))
+		for _, pair := range [][2]string{{"left", "right"}, {"right", "left"}} {
+			addServer(w, pair[0], func(a *app) { gossipWith(a, pair[1]) })
+		}
+		api := s.HTTP("http://left", "http://right")
+		for _, color := range []string{"red", "green", "blue", "amber"} {
+			api.Step("PUT /"+color, "")
+		}
+		api.Read("GET /")
+	}) {
+		return
+	}
+	expect(t, "fixed", `\d+ of \d+ failovers`, "FAULTLINE_SITES=", "FAULTLINE_BUDGET=1ms")
+}
+
+// gossipWith keeps a color with a logical clock, and sends both to a peer after each write and every five seconds.
+func gossipWith(a *app, peer string) {
+	version := "000 none"
+	push := func() {
+		var mine string
+		a.locked(func() { mine = version })
+		_, _ = ask("POST", "http://"+peer+"/merge/"+url.PathEscape(mine))
+	}
+	a.show("GET /", func() any { return version[len("000 "):] })
+	a.HandleFunc("POST /merge/{version}", func(_ http.ResponseWriter, r *http.Request) {
+		a.locked(func() { version = max(version, r.PathValue("version")) })
+	})
+	a.HandleFunc("PUT /{color}", func(_ http.ResponseWriter, r *http.Request) {
+		a.locked(func() {
+			clock, _ := strconv.Atoi(version[:len("000")])
+			version = fmt.Sprintf("%03d %s", clock+1, r.PathValue("color"))
+		})
+		push()
+	})
+	go func() {
+		for range time.Tick(5 * time.Second) {
+			push()
+		}
+	}()
 }
 
 // followStore passes writes to the store, and serves reads from a copy.

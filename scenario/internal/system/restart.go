@@ -64,18 +64,23 @@ func (s *System) turnOf(server string) int {
 }
 
 // timeToRejoin returns how long a replica needs to start, and to catch up if it talks to other replicas.
-func (s *System) timeToRejoin() (length time.Duration) {
+func (s *System) timeToRejoin() time.Duration {
+	length := s.Startup.First.Took() + Moment
+	if s.ReplicasTalk() {
+		length += s.Settle
+	}
+	return length
+}
+
+// ReplicasTalk reports whether a replica has sent a message to another replica.
+func (s *System) ReplicasTalk() (talk bool) {
 	joinsReplicas := func(l simnet.LinkStats) bool {
 		return l.From != l.To && slices.ContainsFunc(s.Replicas, func(set []string) bool {
 			return slices.Contains(set, l.From) && slices.Contains(set, l.To)
 		})
 	}
-	InSimulator(func() {
-		if length = s.Startup.First.Took() + Moment; slices.ContainsFunc(s.Machines.Net.Links(), joinsReplicas) {
-			length += s.Settle
-		}
-	})
-	return length
+	InSimulator(func() { talk = slices.ContainsFunc(s.Machines.Net.Links(), joinsReplicas) })
+	return talk
 }
 
 // IsAway reports whether a host is a node that is down or paused.
