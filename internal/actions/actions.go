@@ -62,7 +62,7 @@ func (j *Job) Relative(file string) string {
 }
 
 func escapeMessage(text string) string {
-	return strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A").Replace(text)
+	return strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A", "##[", `##\[`).Replace(text)
 }
 
 func escapeProperty(text string) string {

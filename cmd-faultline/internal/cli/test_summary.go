@@ -60,7 +60,7 @@ func writeTestSummary(w io.Writer, request *existing.Request, result *existing.R
 	if result.Stopped {
 		writeLine(w, "faultline: the run was stopped, so this summary has only the tests with a result so far")
 	}
-	writeCounts(w, result.Outcomes, request.Accept)
+	writeCounts(w, result.Outcomes, request.Accept && len(request.Findings) == 0)
 }
 
 // writeLine writes a line that can hold the user's text.

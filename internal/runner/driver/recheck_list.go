@@ -25,7 +25,9 @@ func (f *findings) saveForRecheck(groups [][]*sighting) {
 	}
 	path := filepath.Join(f.artifactsOfTest(), recheck.FileName)
 	if len(groups) == 0 {
-		if len(f.Summary.Failures) > 0 { // their artifacts stand for the findings now
+		// A wrong setup has no artifact. The first binary of faultline test always has one if it lacks the test's commands.
+		hasArtifact := func(c *finding.Count) bool { return c.Key.Kind != failure.KindWrongSetup }
+		if slices.ContainsFunc(f.Summary.Failures, hasArtifact) { // those artifacts stand for the findings now
 			_ = os.Remove(path) // it may not exist
 		}
 		return

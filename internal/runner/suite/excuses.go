@@ -126,7 +126,8 @@ func confirm(excuses []finding.Excuse, found finding.Finding) (confirmed bool) {
 
 // accepts reports whether --accept records all of these failures.
 func (c *coordinator) accepts(findings []finding.Finding) bool {
-	return c.suite.Accept && !slices.ContainsFunc(findings, func(f finding.Finding) bool { return f.Indistinct != "" })
+	takesAll := c.suite.Accept && len(c.suite.Findings) == 0
+	return takesAll && !slices.ContainsFunc(findings, func(f finding.Finding) bool { return f.Indistinct != "" })
 }
 
 // excusesFor returns the excuses with which the search of a parent gets past the failures of a subtest.
