@@ -44,6 +44,8 @@ func TestRefusedArguments(t *testing.T) {
 		"-leaks=no":            "fail or warn",
 		"-run":                 "needs a value",
 		"--preemption":         "use --preemptions",
+		"--finding=2":          "add it to the command",
+		"--accept --finding=0": "positive",
 		"-bench=.":             "with go test",
 		"-cpu 1":               "go test -cpu",
 		"existing_test.go":     "takes only packages",

@@ -69,6 +69,9 @@ func (k *Kind) reportAccepted() {
 	if told.Covered != "" && !s.HasRaceDetector() {
 		told.Covered += "; data races were not checked, which needs -race"
 	}
+	if told.Covered != "" && len(protocol.FindingsToAccept()) > 0 { // the search has passed over the other findings too
+		told.Covered = "only the chosen findings are accepted; any other findings stay red"
+	}
 	if s.Summary.Accepted > 0 && len(s.Summary.Findings) == 0 {
 		s.T.Logf("faultline: %s had only accepted failures, and may have ended early:\n%s",
 			human.Plural(s.Summary.Accepted, "run"), actions.Defuse(strings.Join(slices.Concat(told.Met, told.New), "\n")))
