@@ -148,7 +148,9 @@ func InRounds(s Settings, usual time.Duration, own Trials) *Plan {
 		if s.For > 0 {
 			failovers.asked, failovers.until = unlimited, t.sites.until
 		}
-		return slices.Concat(inRounds(&trials{own, s.Enumerates}, sites), []row{failovers, t.seeds, t.lateSites}, t.restOfFailovers(&s))
+		rounds := inRounds(&trials{own, s.Enumerates}, sites)
+		// The late call sites come last, because they get the share of the rounds once more.
+		return slices.Concat(rounds, []row{failovers, t.seeds}, t.restOfFailovers(&s), []row{t.lateSites})
 	}
 	return p
 }
