@@ -14,15 +14,23 @@ import (
 // learnMarks finds out how the body of each step says that the step has succeeded. Many APIs report an error with status
 // 200, as in {"success": false}. A mark is the same in all runs without faults, and it is no data.
 func (l *learner) learnMarks() error {
+	envelope := state.Marks{}
 	for i, step := range l.Scenario.Steps {
 		marks := state.ScalarsOf(l.Steps[i].Answer.Body)
 		for _, got := range l.answersTo(i) {
 			marks.KeepThoseOf(got.Body)
 		}
-		if isEnvelope := marks.DropData(step.ID, l.States, i); len(marks) > 0 && !isEnvelope {
+		if isEnvelope := marks.DropData(step.ID, l.States, i); isEnvelope {
+			maps.Copy(envelope, marks)
+		} else if len(marks) > 0 {
 			l.checkMarksByRepeat(i, marks)
 		}
 		l.Steps[i].Marks = marks
+	}
+	for i := range l.Reads {
+		read := &l.Reads[i]
+		read.Marks = maps.Clone(envelope)
+		read.Marks.KeepThoseOf(l.plain.reads[read.Richest][i].Body)
 	}
 	return nil
 }

@@ -29,6 +29,7 @@ type Read struct {
 	Richest int // the number of steps after which it shows the most
 	Took    time.Duration
 	Data    fault.Footprint
+	Marks   state.Marks // that it shares with the steps
 }
 
 // Restart is what a client meets after a clean restart.

@@ -170,6 +170,25 @@ func TestErrorWithStatus200(t *testing.T) {
 	s.check(t)
 }
 
+func TestReadFailsWithStatus200(t *testing.T) {
+	s := asksProvider(fault.TryLater, nil, "")
+	s.routes = func(a *app) {
+		posts := 0
+		a.show("POST /", func() any { posts++; return object{"code": 0} })
+		a.show("GET /", func() any {
+			if askWith(context.Background()) != nil {
+				return object{"code": 7}
+			}
+			return object{"code": 0, "posts": posts}
+		})
+	}
+	if !s.searchesHere(t) {
+		if output := expect(t, "fixed", `1 read with faults`); strings.Contains(output, "a wrong response") {
+			t.Errorf("a failed read counts as a success:\n%s", output)
+		}
+	}
+}
+
 // The fixed form lists only its own item if the provider fails in any way.
 func TestListEndsEarly(t *testing.T) {
 	service{

@@ -18,6 +18,7 @@ func Strike(p *Player, a trial.Attempt) {
 	p.struck = op.Actor
 	p.record.Add(op)
 	if got != nil {
+		got.Demand(p.Model.Reads[op.Index].Marks)
 		op.Answer, op.Reading = &got.Answer, p.ReadingOfOne(op.Index, got)
 		return
 	}
