@@ -324,7 +324,7 @@ func (r *runner) prepare(p *play.Player) (act func()) {
 	if !isOfTrial {
 		a.Trial = &trial.Trial{Kind: &r.kinds[0].Kind}
 	}
-	if r.variation == nil && (a.Kind.WatchesCalls || r.Mode.WatchesCalls()) {
+	if r.variation == nil && (a.Kind.WatchesCalls || r.FailsCallAgain()) {
 		p.System.Sim.OnCall(func(kernel.Site) {}) // only connections that are watched from their start announce calls
 	}
 	switch {

@@ -183,8 +183,8 @@ type Mode struct {
 	checksFallback bool // see [Player.failOutright]
 }
 
-// WatchesCalls reports whether the run makes a call fail again.
-func (m Mode) WatchesCalls() bool { return m.RepeatsFault || m.checksFallback }
+// FailsCallAgain reports whether the run makes a call fail again.
+func (m Mode) FailsCallAgain() bool { return m.RepeatsFault || m.checksFallback }
 
 // Result returns what the search needs to know of a run. at may be nil.
 func (p *Player) Result(at *run.AtSites) (run.Scenario, run.References) {
