@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/kernel"
-	"github.com/hmdsefi/faultline/simnet"
 )
 
 // electionRevision is the first revision of schedules in which the client looks for a leader, and in which replicas
@@ -74,12 +73,12 @@ func (s *System) timeToRejoin() time.Duration {
 
 // ReplicasTalk reports whether a replica has sent a message to another replica.
 func (s *System) ReplicasTalk() (talk bool) {
-	joinsReplicas := func(l simnet.LinkStats) bool {
-		return l.From != l.To && slices.ContainsFunc(s.Replicas, func(set []string) bool {
-			return slices.Contains(set, l.From) && slices.Contains(set, l.To)
-		})
-	}
-	InSimulator(func() { talk = slices.ContainsFunc(s.Machines.Net.Links(), joinsReplicas) })
+	InSimulator(func() {
+		for _, link := range s.Machines.Net.Links() {
+			hasBothEnds := func(set []string) bool { return slices.Contains(set, link.From) && slices.Contains(set, link.To) }
+			talk = talk || link.From != link.To && slices.ContainsFunc(s.Replicas, hasBothEnds)
+		}
+	})
 	return talk
 }
 
