@@ -143,7 +143,13 @@ func TestAgentChecksItsFixes(t *testing.T) {
 	a.wants(first, `"place": "twobugs_test.go:`, `"story"`, `"replay"`)
 	a.wants(a.ask("read_story", map[string]any{"dir": field(first, "artifact")}), "the lease is held twice")
 
-	t.Setenv("TWOBUGS_VERSION", "edited")
+	source, err := os.ReadFile("twobugs_test.go")
+	if err == nil {
+		err = os.WriteFile("twobugs_test.go", []byte(strings.Replace(string(source), `= "first"`, `= "edited"`, 1)), 0o600)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
 	a.wants(a.ask("recheck", nil), `"finding":1,"verdict":"fixed"`, `"finding":2,"verdict":"still there"`)
 }
 

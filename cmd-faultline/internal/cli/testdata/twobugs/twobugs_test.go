@@ -2,7 +2,6 @@
 package twobugs
 
 import (
-	"os"
 	"testing"
 	"time"
 
@@ -12,12 +11,12 @@ import (
 )
 
 // version stands for edits. The version "edited" fixes the lease, and only moves the bug of the store to other seeds.
-var version = os.Getenv("TWOBUGS_VERSION")
+var version = "first"
 
 func TestStore(t *testing.T) {
 	faultline.Run(t, faultline.Options{Duration: 2 * time.Second}, func(w *faultline.World) {
 		shard := w.Rand("shard").IntN(3)
-		forgets := version == "" && shard == 0 || version == "edited" && shard == 2
+		forgets := version == "first" && shard == 0 || version == "edited" && shard == 2
 		w.Server("store", faultline.Main(func(n *faultline.Node, p *kernel.Proc) {
 			if n.Boot() > 1 && forgets {
 				w.Fail("durable", "the count is forgotten")
@@ -25,7 +24,7 @@ func TestStore(t *testing.T) {
 			p.Sleep(time.Hour)
 		}))
 		w.Server("lease", faultline.Main(func(n *faultline.Node, p *kernel.Proc) {
-			if n.Boot() > 1 && version == "" {
+			if n.Boot() > 1 && version == "first" {
 				panic("the lease is held twice")
 			}
 			p.Sleep(time.Hour)
