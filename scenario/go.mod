@@ -6,6 +6,7 @@ require (
 	github.com/hmdsefi/faultline/artifact v0.1.0
 	github.com/hmdsefi/faultline/fault v0.1.0
 	github.com/hmdsefi/faultline/faultline v0.1.0
+	github.com/hmdsefi/faultline/history v0.1.0
 	github.com/hmdsefi/faultline/human v0.1.0
 	github.com/hmdsefi/faultline/internal v0.1.0
 	github.com/hmdsefi/faultline/internal/runner v0.1.0
@@ -15,7 +16,6 @@ require (
 )
 
 require (
-	github.com/hmdsefi/faultline/history v0.1.0 // indirect
 	github.com/hmdsefi/faultline/shrink v0.1.0 // indirect
 	github.com/hmdsefi/faultline/simnet v0.1.0 // indirect
 	github.com/hmdsefi/faultline/strictjson v0.1.0 // indirect

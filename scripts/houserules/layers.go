@@ -12,8 +12,8 @@ import (
 // layers lists the packages of a folder from the bottom up. A package may import only the packages before it.
 var layers = map[string][]string{
 	"scenario/internal": {
-		"shared", "feed", "state", "judge", "curl", "findings",
-		"deployment", "system", "script", "breach", "model", "subscriber", "client", "reference", "learn",
+		"shared", "feed", "state", "judge", "curl",
+		"deployment", "system", "script", "findings", "breach", "model", "subscriber", "client", "reference", "learn",
 		"trial", "plan", "play", "streams", "upgrade", "strategy", "engine", "planted",
 	},
 }

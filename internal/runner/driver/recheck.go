@@ -16,7 +16,6 @@ import (
 	"github.com/hmdsefi/faultline/internal/recheck"
 	"github.com/hmdsefi/faultline/internal/runner/accept"
 	"github.com/hmdsefi/faultline/internal/runner/env"
-	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/pins"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 )
@@ -106,7 +105,7 @@ func (s *suspect) resembles(f *accept.Failed) bool {
 // sharesDetail reports whether a failure has the message of a recorded run, or a wrong field or a request of the finding.
 // One check can stand for many bugs, as it does for all panics.
 func (s *suspect) sharesDetail(recorded recheck.Run, f *accept.Failed) bool {
-	if failure.KeyOf(f.Result.Failure).Breach != nil && f.Diagnosis != nil && len(s.causes) > 0 {
+	if f.Diagnosis != nil && f.Diagnosis.HasDetails && len(s.causes) > 0 {
 		return slices.ContainsFunc(s.causes, f.Diagnosis.Cause.SharesDetailWith)
 	}
 	message, _, _ := strings.Cut(f.Result.Failure.Message, "\n")

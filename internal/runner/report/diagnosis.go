@@ -17,6 +17,8 @@ type Diagnosis struct {
 
 	// Symptoms is equal for runs with one fault whose replays would show the same cause. It may be empty.
 	Symptoms string
+	// HasDetails says that the cause names the fields or the requests that were harmed, which say more than the message.
+	HasDetails bool
 	// IsVague says that the run shows nothing but its failure, so it adds only to the number of a finding's runs.
 	IsVague bool
 	// Without returns the schedule of another run with this cause, without the faults that the cause needs. It removes

@@ -41,7 +41,8 @@ func newInquiry(failed accept.Failed) *inquiry {
 
 // diagnosis returns what is known, without the run.
 func (f *inquiry) diagnosis() *report.Diagnosis {
-	return &report.Diagnosis{Cause: f.Cause, Location: f.Location, Schedule: f.Schedule, Describe: f.heading}
+	hasDetails := failure.KeyOf(f.Result.Failure).Breach != nil
+	return &report.Diagnosis{Cause: f.Cause, Location: f.Location, Schedule: f.Schedule, HasDetails: hasDetails, Describe: f.heading}
 }
 
 // Glance implements [driver.Kind].
