@@ -210,5 +210,5 @@ func TestLongOutageGrowsTheRun(t *testing.T) {
 }
 
 func TestLongOutagesMoveTheQuietPhase(t *testing.T) {
-	runScenario(t, "failover-asks").wants(t, "the setup calls World.QuietAt, but fault.LongOutages moves that time")
+	runScenario(t, "failover-asks").wants(t, "the setup calls World.QuietAt, but fault.LongOutages or a workload moves that time")
 }

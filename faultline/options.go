@@ -96,6 +96,8 @@ type Options struct {
 	// "faultline" in the system's directory for temporary files unless that
 	// belongs to another user; "off" writes none.
 	Artifacts string
+
+	hasDefaultLengths bool // neither Duration nor QuietFor was set
 }
 
 // LeakPolicy is the type of Options.Leaks.
@@ -149,6 +151,7 @@ func (o Options) complete() (Options, error) {
 	case o.Timeout < 0:
 		return o, fmt.Errorf("faultline: Options.Timeout is %v; it must not be negative", o.Timeout)
 	}
+	o.hasDefaultLengths = o.hasDefaultLengths || o.Duration == 0 && o.QuietFor == 0
 	o.Duration = cmp.Or(o.Duration, defaultDuration)
 	if o.Duration > kernel.MaxTime.Sub(0) {
 		return o, fmt.Errorf("faultline: Options.Duration is %v; it must not be longer than 100 years", o.Duration)
@@ -190,7 +193,7 @@ func (o Options) settings() []artifact.Setting {
 // ofRun returns the options that one run needs.
 func (o Options) ofRun() world.Options {
 	return world.Options{
-		Phases:          plan.Phases{Quiet: o.quiet(), End: o.Duration},
+		Phases:          plan.Phases{Quiet: o.quiet(), End: o.Duration, IsDefault: o.hasDefaultLengths},
 		FailOnLeaks:     o.Leaks == FailOnLeaks,
 		Start:           o.Start,
 		VaryStart:       o.VaryStart,

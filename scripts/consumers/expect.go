@@ -39,7 +39,7 @@ var brings = map[string][]string{
 	"harness-clients": withFaultline("harness-clients", "check", others),
 	"harness-etcd": withFaultline("harness-etcd", "check", porcupine,
 		"go.etcd.io/etcd/client/v3", "go.etcd.io/etcd/server/v3", others),
-	"harness-hashicorpraft": withFaultline("harness-hashicorpraft", "check", porcupine,
+	"harness-hashicorpraft": withFaultline("harness-hashicorpraft", "workload", "check", porcupine,
 		"github.com/hashicorp/raft", "github.com/hashicorp/raft-boltdb/v2", "github.com/hashicorp/raft-wal", others),
 	"harness-nats": withFaultline("harness-nats",
 		"github.com/nats-io/nats-server/v2", "github.com/nats-io/nats.go", others),
@@ -50,6 +50,7 @@ var brings = map[string][]string{
 	"services/kafka":    withFaultline("services/kafka", others),
 	"services/s3":       withFaultline("services/s3", others),
 	"scenario":          withFaultline("scenario"),
+	"workload":          withFaultline("workload", "check", porcupine),
 	"services/smtp":     withFaultline("services/smtp", others),
 	"docs":              withFaultline("docs", "check", porcupine, "go.yaml.in/yaml/v3"),
 }

@@ -60,7 +60,10 @@ var table = map[string]moduleRule{
 		siblings: []string{"human", "internal", "internal/runner", "kernel", "simnet", "simdisk", "simgo", "fault", "history", "artifact", "timeline"},
 	},
 	"scenario": {
-		siblings: []string{"human", "internal", "internal/runner", "kernel", "simdisk", "simgo", "fault", "artifact", "faultline"},
+		siblings: []string{"human", "internal", "internal/runner", "kernel", "simdisk", "simgo", "fault", "history", "artifact", "faultline"},
+	},
+	"workload": {
+		siblings: []string{"human", "internal/runner", "kernel", "simnet", "fault", "history", "check", "faultline"},
 	},
 	"cmd-faultline": {
 		siblings: []string{"human", "internal", "artifact", "timeline", "fault", "kernel", "simgo", "detvet"},
@@ -83,7 +86,7 @@ var table = map[string]moduleRule{
 		external: []string{"go.etcd.io/raft/v3", "google.golang.org/protobuf"},
 	},
 	"harness-hashicorpraft": {
-		siblings: []string{"fault", "check", "faultline", "history"},
+		siblings: []string{"fault", "check", "faultline", "workload"},
 		external: []string{"github.com/hashicorp/go-hclog", "github.com/hashicorp/raft", "github.com/hashicorp/raft-boltdb/v2", "github.com/hashicorp/raft-wal"},
 	},
 	"harness-nats": {

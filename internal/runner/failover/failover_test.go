@@ -120,10 +120,10 @@ func TestSlowestFunctionDecidesTheTakeover(t *testing.T) {
 	record("put", 2400*ms, 2500*ms, succeed)
 	record("put", 2600*ms, 2700*ms, succeed)
 	record("delete", 4900*ms, 5100*ms, succeed) // it ends after the heal
-	if got, isStalled := takeover(h, time.Second, 5*time.Second); got != 1500*ms || isStalled {
+	if got, isStalled := (System{}).takeover(h, time.Second, 5*time.Second); got != 1500*ms || isStalled {
 		t.Errorf("the takeover takes %v, and is stalled: %v; want 1.5s", got, isStalled)
 	}
-	if got, isStalled := takeover(h, time.Second, 2450*ms); !isStalled {
+	if got, isStalled := (System{}).takeover(h, time.Second, 2450*ms); !isStalled {
 		t.Errorf("the takeover takes %v, although only reads succeed", got)
 	}
 }

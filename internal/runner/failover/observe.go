@@ -19,6 +19,19 @@ type System struct {
 
 	// HasListedOperations says that one client sends a short list of operations, each once. Each is then a moment.
 	HasListedOperations bool
+	// Writes names the functions of the history of which any success shows a takeover. If it is empty, every function must succeed.
+	Writes []string `json:",omitempty"`
+}
+
+// functionOf returns the name under which the search watches an operation, or "" if it ignores the operation.
+func (s System) functionOf(op *history.Operation) string {
+	switch {
+	case len(s.Writes) == 0:
+		return op.Function
+	case slices.Contains(s.Writes, op.Function):
+		return s.Writes[0]
+	}
+	return ""
 }
 
 // Observation is what the search learns from one of its runs. Workers send it as JSON.
@@ -54,7 +67,7 @@ func Observe(r *Run, system System, h *history.History, faults []fault.Fault) *O
 		})
 	}
 	if first := r.Outages[0]; o.Fired && first.Trigger == "" {
-		o.Takeover, o.IsStalled = takeover(h, first.At, first.At+first.For)
+		o.Takeover, o.IsStalled = system.takeover(h, first.At, first.At+first.For)
 	}
 	return o
 }
@@ -72,12 +85,16 @@ type function struct {
 //
 // A function that never succeeds stalls the run, if it has worked before and clients have tried it more than once. A
 // rare call can fail for its own reasons, such as a transfer of the leadership to the victim.
-func takeover(h *history.History, start, end time.Duration) (slowest time.Duration, isStalled bool) {
+func (s System) takeover(h *history.History, start, end time.Duration) (slowest time.Duration, isStalled bool) {
 	var functions []function
 	for op := range h.All() {
-		i := slices.IndexFunc(functions, func(f function) bool { return f.name == op.Function })
+		name := s.functionOf(op)
+		if name == "" {
+			continue
+		}
+		i := slices.IndexFunc(functions, func(f function) bool { return f.name == name })
 		if i < 0 {
-			i, functions = len(functions), append(functions, function{name: op.Function})
+			i, functions = len(functions), append(functions, function{name: name})
 		}
 		f, isOK := &functions[i], op.Status == history.OK
 		switch {
@@ -111,7 +128,8 @@ func moments(h *history.History, system System) (picked []OperationTime) {
 	}
 	var successes []*history.Operation
 	for op := range h.All() {
-		if op.Status == history.OK && op.Invoke.Time > system.Ready && op.Return.Time < (system.Ready+system.Quiet)/2 {
+		isWatched := op.Status == history.OK && system.functionOf(op) != ""
+		if isWatched && op.Invoke.Time > system.Ready && op.Return.Time < (system.Ready+system.Quiet)/2 {
 			successes = append(successes, op)
 		}
 	}
@@ -121,8 +139,8 @@ func moments(h *history.History, system System) (picked []OperationTime) {
 	earliest := min(successes[0].Return.Time+(system.Quiet-system.Ready)/warmUpDivisor, successes[len(successes)-1].Invoke.Time)
 	var functions []string
 	for _, op := range successes {
-		if op.Invoke.Time >= earliest && !slices.Contains(functions, op.Function) {
-			functions = append(functions, op.Function)
+		if name := system.functionOf(op); op.Invoke.Time >= earliest && !slices.Contains(functions, name) {
+			functions = append(functions, name)
 			picked = append(picked, OperationTime{IdleAt: idleBefore(h, op, system.Ready), Call: op.Invoke.Time, Return: op.Return.Time})
 		}
 	}

@@ -119,15 +119,17 @@ func (t *Table) casesOf(d fault.Takedown, offset int) []Case {
 	moments := []Moment{AfterResponse, AtMessage, WhileIdle, AtSync}
 	followUps := []FollowUp{VictimInCatchUp, FurtherFailovers, OtherInCatchUp, OtherInTakeover}
 	var heals, others []Case
-	for i := range moments {
-		for k, length := range t.lengths(d) {
-			moment := moments[(i+k+offset)%len(moments)]
-			for operation := range t.moments {
+	lengths := t.lengths(d)
+	for operation := range t.moments {
+		for i := range moments {
+			for k := range lengths {
+				length, moment := lengths[(k+offset)%len(lengths)], moments[(i+k+offset)%len(moments)]
 				heals = t.appendCase(heals, d, t.situation(d, moment, length.name, Heal), operation+i+offset, length.lasts)
+				// A follow-up needs to know when the first fault ends, so that fault waits for no trigger.
+				if followUp := followUps[(i+k+offset)%len(followUps)]; operation == 0 {
+					others = t.appendCase(others, d, t.situation(d, AfterResponse, length.name, followUp), i+offset, length.lasts)
+				}
 			}
-			// A follow-up needs to know when the first fault ends, so that fault waits for no trigger.
-			followUp := followUps[(i+k+offset)%len(followUps)]
-			others = t.appendCase(others, d, t.situation(d, AfterResponse, length.name, followUp), i+offset, length.lasts)
 		}
 	}
 	return slices.Insert(Interleave(heals, others), min(2, len(heals)), t.untilQuiet(d))

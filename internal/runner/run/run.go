@@ -111,6 +111,7 @@ type System struct {
 	Schedule   func() *fault.Schedule // returns everything random that happened
 	Scripted   []string               // IDs of the faults that the run has taken from the test's script, and not from a schedule
 	Rules      fault.Rules            // rules from which faults are drawn
+	Budget     time.Duration          // replaces the default budget of the test, unless it is 0
 	Reliable   []string               // services whose calls must succeed, unless a script says otherwise
 
 	Survey        *fault.Survey          // nil unless the run has Config.Sites

@@ -9,6 +9,7 @@ import (
 
 // Claim is what a search has covered.
 type Claim struct {
+	Budget    time.Duration            // that the strategies have shared
 	Schedules protocol.Schedules       // of an ordinary test
 	Sites     *report.SiteCoverage     // nil if call sites were not searched
 	Failovers *report.FailoverCoverage // nil if failovers were not searched

@@ -194,7 +194,7 @@ func (p *Plan) Progress() (spent, granted int) {
 
 // Claim returns what the strategies have covered.
 func (p *Plan) Claim() *Claim {
-	c := new(Claim)
+	c := &Claim{Budget: p.budget}
 	for i, r := range p.rows {
 		if !slices.ContainsFunc(p.rows[:i], func(above row) bool { return above.strategy == r.strategy }) {
 			r.strategy.Claim(c)

@@ -81,6 +81,10 @@ func ForSystem(s Settings) *Plan {
 	}
 	p := t.plan()
 	p.moreRows = func() []row { // the first seed shows what the system is
+		if own := t.first.budget; own > 0 && s.Budget == 0 {
+			p.budget = own
+			t.liftSeedLimit(&s)
+		}
 		if t.failovers.applies() && !t.failovers.cluster().isLeftOut {
 			p.enumerated, t.lateSites.percent = strategyPercent, 0
 			return append(t.inLaps(&s), t.lateSites)
@@ -92,9 +96,16 @@ func ForSystem(s Settings) *Plan {
 	return p
 }
 
-// lapPercents are the shares of the budget that each strategy of a cluster gets, lap by lap. The first laps are short,
-// so that each strategy finds its shallow bugs early.
-var lapPercents = [...]int{4, 4, 8, 17}
+// liftSeedLimit lets only the budget end the seeds, as if FAULTLINE_BUDGET were set.
+func (t *systemTable) liftSeedLimit(s *Settings) {
+	if t.rest.isOpen && s.Enumerates {
+		s.Seeds, t.rest.end = env.MaxSeeds, env.MaxSeeds
+	}
+}
+
+// lapPercents are the shares of the budget that each strategy of a cluster gets, lap by lap. Each lap is as long as
+// the laps before it together. So a bug costs at most a fixed multiple of what its own strategy needs.
+var lapPercents = [...]int{1, 1, 2, 4, 8, 17}
 
 // strategyPercent is their sum.
 const strategyPercent = 33
@@ -167,6 +178,7 @@ type systemTable struct {
 	sites, seeds row
 	lateSites    row // for a setup that gives only some seeds call sites
 	failovers    *failovers
+	first, rest  *seeds // the first seed, and the other seeds
 }
 
 func newSystemTable(s *Settings, usual time.Duration, percent int) *systemTable {
@@ -175,6 +187,7 @@ func newSystemTable(s *Settings, usual time.Duration, percent int) *systemTable 
 	first, rest := s.seeds(t.budget, least).split(1)
 	sites, lateSites := newSites(s, first), newSites(s, rest)
 	lateSites.earlier = sites
+	t.first, t.rest = first, rest
 	t.failovers = &failovers{settings: s, shownBy: []*seeds{first, rest}}
 
 	// The first seed checks that the test is deterministic, and shows whether it has call sites.

@@ -31,6 +31,8 @@ type seeds struct {
 	hasFailovers  bool // some run has had a cluster, or may have one
 	withFailovers int  // the index of the first such run
 	isLeftOut     bool // go test has not selected the first seed
+
+	budget time.Duration // that the system asks for; 0 for the default
 }
 
 // split returns a strategy for the first n seeds, and another for the rest.
@@ -57,6 +59,7 @@ func (s *seeds) Learn(o *Outcome) {
 	if (o.HasFailovers && s.next < LeastSeeds || s.isLeftOut) && !s.hasFailovers {
 		s.hasFailovers, s.withFailovers = true, s.next
 	}
+	s.budget = o.Budget
 	s.next++
 }
 

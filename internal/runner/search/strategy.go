@@ -110,6 +110,7 @@ type Outcome struct {
 	IsLeftOut     bool           `json:"-"` // go test has not selected the run
 	MayBeAccepted bool           `json:"-"` // its failure need not fail the test
 	Work          time.Duration  // a strategy may add work that only it knows of
+	Budget        time.Duration  `json:",omitempty"` // replaces the default budget, unless it is 0
 	HasSites      bool           // the system has ordinary programs, and rules for faults at their calls
 	HasPrograms   bool           // the system has ordinary programs
 	HasFailovers  bool           // it has two or more servers, and rules that take one away; only set for the first seeds
@@ -148,6 +149,7 @@ func OutcomeOf(r *Run, x *run.Result) *Outcome {
 		o.Work += x.System.KeyWork
 	}
 	if x.System != nil && x.SetupErr == nil {
+		o.Budget = x.System.Budget
 		o.observeFailovers(r, x.System)
 	}
 	if o.Failed || r.Sites == nil || len(r.Sites.Faults) == 0 {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/accepted"
@@ -44,13 +45,21 @@ func (k *Kind) Publish(end driver.Ending) {
 	}
 	hasDefaultSize := s.HasDefaultSeeds && !s.IsEndless() && s.Env.OwnSeeds() && !s.Env.OnlySites()
 	if hasDefaultSize && !end.HasFailed && s.Summary.Finish == "" {
-		s.Summary.More = fmt.Sprintf("\n\t%sBUDGET=2m searches longer", env.Prefix)
+		s.Summary.More = fmt.Sprintf("\n\t%sBUDGET=%s searches longer", env.Prefix, longerBudget(end.Claim.Budget))
 	}
 	if k.HasOverview && s.Env.OwnSeeds() {
 		s.Reporter.Publish(s.T, &s.Summary, s.Env)
 	}
 	s.Summary.Log(s.T, s.Options.RequireSometimes, s.Env)
 	k.reportAccepted()
+}
+
+// longerBudget returns the budget that a pass suggests.
+func longerBudget(used time.Duration) string {
+	if used < 2*time.Minute {
+		return "2m"
+	}
+	return "10m"
 }
 
 // reportAccepted says which accepted failures have come up. It also gives faultline test the warnings.

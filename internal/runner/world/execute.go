@@ -43,7 +43,7 @@ type execution struct {
 // Execute makes the run, after the first start of its system if it needs one. It abandons the run at the deadline,
 // unless that is zero.
 func (r Recipe) Execute(deadline time.Time) *Result {
-	r.First = cmp.Or(r.First, &startup.First{})
+	r.First, r.Rehearsal = cmp.Or(r.First, &startup.First{}), cmp.Or(r.Rehearsal, &Rehearsal{})
 	if !r.sharesCounters && programs.SharesCounters(r.Replay) {
 		r.First, r.sharesCounters = r.First.ForSharedCounters(), true
 	}
@@ -52,16 +52,24 @@ func (r Recipe) Execute(deadline time.Time) *Result {
 	}
 	e := newExecution(r)
 	x := e.watch(deadline)
-	if x.World != nil && e.isShortened() {
+	if x.World != nil && e.Plan.IsShortened {
 		if e.mayHaveFailedForItsLength(x) {
 			return e.repeatAtFullLength(r, x, deadline)
 		}
 		e.warnOfLength(x)
 	}
-	if x.World == nil || x.SetupErr != nil || x.Failure != nil || !e.needsFirstStart() {
+	var broken *Result
+	switch {
+	case x.World == nil || x.SetupErr != nil || x.Failure != nil:
+		return x
+	case e.needsFirstStart():
+		broken = r.makeFirstStart(deadline)
+	case e.needsRehearsal():
+		broken = r.rehearse(deadline)
+	default:
 		return x
 	}
-	if broken := r.makeFirstStart(deadline); broken != nil {
+	if broken != nil {
 		return broken
 	}
 	return r.executeReseeded(deadline)
@@ -157,10 +165,14 @@ func (e *execution) result() *Result {
 		Injector:      e.Machines.Injector,
 		Schedule:      func() *fault.Schedule { return e.Plan.Schedule(e.Clients.Choices()) },
 		Scripted:      e.Plan.ScriptIDs(),
+		Budget:        e.Budget,
 		HasColdStarts: e.Startup.Exists() && e.recipe.Options.ColdStarts > 0,
 		Evidence:      run.Evidence{Descriptions: e.Descriptions, Groups: e.Machines.Groups(), Disks: e.Machines.Disks},
 	}
 	x.SetupErr = cmp.Or(e.Sim.Err(), e.Programs.Refusal(), e.goroutine)
+	if r := e.rehearsal; r.isDone && r.Mistake != nil {
+		x.SetupErr, x.IsFinal = r.Mistake, true
+	}
 	e.Programs.Report(&x.Result)
 	e.Services.Report(x.System)
 	e.Plan.Report(x.System)

@@ -20,12 +20,6 @@ func (r Recipe) withFailover() Recipe {
 	return r
 }
 
-// isShortened reports whether the search of failovers has made the run shorter than the test's own runs.
-func (e *execution) isShortened() bool {
-	planned := e.Plan.Failover
-	return planned != nil && planned.Phase > 0 && planned.Phase < e.recipe.Options.Phases.Quiet
-}
-
 // mayHaveFailedForItsLength reports whether a shortened run must be repeated at full length. A test's setup, clients
 // and final checks may rely on that length. Its invariants and its servers cannot.
 func (e *execution) mayHaveFailedForItsLength(x *Result) bool {
@@ -34,6 +28,8 @@ func (e *execution) mayHaveFailedForItsLength(x *Result) bool {
 	case f == nil:
 		return x.SetupErr != nil
 	case f.Kind == kernel.KindInvariant, failure.IsDataRace(f): // a repeat may miss a race
+		return false
+	case e.Checks.HoldsAtAnyLength(f.Check):
 		return false
 	case f.Kind == kernel.KindFatal: // package testing has already marked the test as failed
 		return false
@@ -60,8 +56,9 @@ func (e *execution) repeatAtFullLength(r Recipe, short *Result, deadline time.Ti
 	x := r.executeReseeded(deadline)
 	x.Replaced = r.Sites
 	if short.Failure != nil && x.Failure == nil && x.System != nil {
-		text := fmt.Sprintf("%q failed in a failover that the search had shortened, and passed at the test's full length", short.Failure.Check)
-		x.System.Tally.Remarks = run.AddRemark(x.System.Tally.Remarks, run.Remark{Text: text, IsNote: true, Runs: 1})
+		text := fmt.Sprintf("%q failed in a failover that the search had shortened, and passed at the test's full length; "+
+			"if the check does not rely on Options.Duration, a shorter Duration may show a bug", short.Failure.Check)
+		x.System.Tally.Remarks = run.AddRemark(x.System.Tally.Remarks, run.Remark{Text: text, Runs: 1})
 	}
 	return x
 }

@@ -21,7 +21,7 @@ func (e *execution) simulate() {
 		e.Sim.OnCall(func(kernel.Site) {}) // watched calls add their source lines to the trace
 		defer e.Programs.KeepStacks()
 	}
-	if !e.build() || e.Sim.Err() != nil || e.needsFirstStart() {
+	if !e.build() || e.Sim.Err() != nil || e.needsFirstStart() || e.needsRehearsal() || e.rehearsal.Mistake != nil {
 		return
 	}
 	var goroutines *watchdog.Goroutines
@@ -41,7 +41,7 @@ func (e *execution) simulate() {
 	e.Backoff.HasServed = true
 	result := e.runToEnd()
 	e.goroutine = goroutines.End()
-	if e.goroutine == nil {
+	if e.goroutine == nil && (!e.isRehearsal || result.Reason != kernel.StopAsked) {
 		e.judge(result)
 	}
 }

@@ -49,12 +49,16 @@ type Recipe struct {
 	run.Config
 	Options Options
 	Setup   func(*World)
-	First   *startup.First // shared by the runs of a test; nil for a single run
+
+	// The runs of a test share these fields. They are nil for a single run.
+	First     *startup.First
+	Rehearsal *Rehearsal
 
 	// ShowPosition tells a debugger whose event is running. It may be nil.
 	ShowPosition func(node string, event uint64)
 
 	isFirstStart   bool
+	isRehearsal    bool
 	sharesCounters bool          // the run replays an old schedule, or is the first start for such a run
 	failover       *failover.Run // takes the place of Sites; nil for other runs
 	onFirstProgram func()
@@ -79,12 +83,18 @@ type World struct {
 
 	// IsBusy keeps the run going beyond its end, while a check is at work. It may be nil.
 	IsBusy func() bool
+	// Budget replaces the default budget of the test, unless it is 0.
+	Budget time.Duration
+
+	rehearsal                   *Rehearsal
+	wantsRehearsal, isRehearsal bool
 }
 
 // newExecution returns a run with an empty world.
 func newExecution(r Recipe) *execution {
 	programs.RefuseNesting()
 	e := &execution{recipe: r.withFailover()}
+	e.rehearsal, e.isRehearsal = cmp.Or(r.Rehearsal, new(Rehearsal)), r.isRehearsal
 	cfg := e.kernelConfig()
 	var rt *simgo.Runtime
 	var err error
@@ -184,6 +194,7 @@ func (e *execution) assemble(rt *simgo.Runtime, branches []kernel.Branch) {
 		Reseed:       r.Reseed,
 		Branches:     branches,
 		Unrestricted: opt.Unrestricted,
+		SkipsScript:  r.isRehearsal,
 	}
 	e.Plan = plan.New(opt.Phases, source, e.Machines, e.Programs, e.Services)
 	e.Clients = clients.New(e.Sim, e.Programs, e.Plan)

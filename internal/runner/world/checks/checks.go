@@ -108,14 +108,28 @@ func (s *Set) Any() bool {
 type final struct {
 	name  string
 	check func() error
+
+	holdsAtAnyLength bool
 }
 
 // Final adds a check of the state at the end of a run that has not failed
 // before.
 func (s *Set) Final(name string, check func() error) {
 	if s.Reserve("Final", name, check != nil) {
-		s.finals = append(s.finals, final{name, check})
+		s.finals = append(s.finals, final{name: name, check: check})
 	}
+}
+
+// FinalAtAnyLength is like [Set.Final] for a check that does not rely on the length of the run.
+func (s *Set) FinalAtAnyLength(name string, check func() error) {
+	if s.Reserve("Final", name, check != nil) {
+		s.finals = append(s.finals, final{name: name, check: check, holdsAtAnyLength: true})
+	}
+}
+
+// HoldsAtAnyLength reports whether a check is from [Set.FinalAtAnyLength].
+func (s *Set) HoldsAtAnyLength(name string) bool {
+	return slices.ContainsFunc(s.finals, func(f final) bool { return f.name == name && f.holdsAtAnyLength })
 }
 
 // RunFinals runs the checks after the run; the first that does not hold fails

@@ -1,6 +1,7 @@
 package clients
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/hmdsefi/faultline/history"
@@ -15,16 +16,28 @@ type Op struct {
 }
 
 // Invoke begins an operation, and records it in the history and the trace.
-func (c *Process) Invoke(function string, input any) Op {
+func (c *Process) Invoke(function string, input any) Op { return c.InvokeFor(0, function, input) }
+
+// InvokeFor is like [Process.Invoke] for a client whose rounds overlap. round is a number that the client's loop has
+// yielded. 0 stands for the latest round.
+func (c *Process) InvokeFor(round int, function string, input any) Op {
 	defer programs.Leave(c.set.programs.Enter())
 	if c.over() {
 		return Op{client: c}
 	}
 	op := Op{client: c, op: c.set.History.Invoke(c.name, function, input)}
-	c.set.describeOperation(c.node.Name(), function, input)
+	c.set.describeOperation(c.node.Name(), uint64(round), function, input)
 	y := &c.set.syms
 	c.set.sim.Emit(y.invoke).On(c.node).Int(y.op, int64(op.op.Record().ID)).Str(y.function, function).Str(y.input, fmt.Sprint(input)).Done()
 	return op
+}
+
+// Record returns the operation as the history has it. It is nil if the client's process had ended before the operation.
+func (o *Op) Record() *history.Operation {
+	if o.op == nil {
+		return nil
+	}
+	return o.op.Record()
 }
 
 // Attempt records one try of the operation at a server.
@@ -83,14 +96,14 @@ func (o *Op) end(status string, output any, end func()) {
 }
 
 // describeOperation remembers what an operation was about, for people.
-func (s *Set) describeOperation(client, function string, input any) {
+func (s *Set) describeOperation(client string, round uint64, function string, input any) {
 	if k := s.clientOps[client]; k != nil && s.recording {
 		const most = 200 // characters of a round that records several operations
 		text := function
 		if input != nil {
 			text += " " + fmt.Sprint(input)
 		}
-		if o := (choice.Operation{Client: client, N: k.n}); s.operationTexts[o] == "" {
+		if o := (choice.Operation{Client: client, N: cmp.Or(round, k.n)}); s.operationTexts[o] == "" {
 			s.operationTexts[o] = text
 		} else if len(s.operationTexts[o]) < most {
 			s.operationTexts[o] += "; " + text

@@ -71,18 +71,29 @@ func (c *Process) Operations() iter.Seq[int] {
 	return func(yield func(int) bool) {
 		k := c.set.opsOf(c.node.Name())
 		for !c.set.sim.Unwinding() && k.next(c) && !k.hurries(c) {
-			c.draws.operation(c.set.sim.Again(k.draws), k.n, k.settle(k.minimal, k.n, 0) != 0)
-			if !yield(int(k.n)) {
+			if !yield(k.begin(c)) {
 				return
 			}
 		}
 	}
 }
 
+// begin gives the client the draws of its current operation, and returns the number of that operation.
+func (k *clientOps) begin(c *Process) int {
+	c.draws.operation(k.set.sim.Again(k.draws), k.n, k.settle(k.minimal, k.n, 0) != 0)
+	return int(k.n)
+}
+
+// isReseeded reports whether the next operation belongs to the part of a replay that draws from another seed.
+func (k *clientOps) isReseeded() bool {
+	p := k.set.plan
+	return p.Reseed.Salt != 0 && p.Replay != nil && (len(k.scheduled) == 0 || kernel.Time(k.scheduled[0].Value) >= p.Reseed.At)
+}
+
 // next begins the next operation; false means that there is none.
 func (k *clientOps) next(c *Process) bool {
 	s := k.set
-	if s.plan.Reseed.Salt != 0 && s.plan.Replay != nil && (len(k.scheduled) == 0 || kernel.Time(k.scheduled[0].Value) >= s.plan.Reseed.At) {
+	if k.isReseeded() {
 		c.SleepUntil(s.plan.Reseed.At) // from here on it does as it likes
 		k.n++
 		return true

@@ -12,6 +12,7 @@ import (
 // phase keeps its length.
 func (p *Plan) resizeForFailover() {
 	if p.Failover != nil && p.Failover.Phase > 0 && p.Quiet > 0 {
+		p.IsShortened = p.Failover.Phase < p.Quiet
 		p.Quiet, p.End = p.Failover.Phase, p.End+p.Failover.Phase-p.Quiet
 	}
 }
@@ -33,6 +34,7 @@ func (p *Plan) failoverSystem() failover.System {
 	takedowns := p.takedowns()
 	return failover.System{
 		Takedowns:  takedowns,
+		Writes:     p.Writes,
 		Ready:      p.Ready,
 		Quiet:      cmp.Or(p.Quiet, p.End),
 		CanResize:  p.Quiet > 0 && len(p.script) == 0,

@@ -25,6 +25,7 @@ type Phases struct {
 	Quiet      time.Duration // beginning of the quiet phase; 0 if there is none
 	End        time.Duration
 	StartingUp bool // the run has a start-up phase, which is not over
+	IsDefault  bool // the test has not chosen the lengths
 }
 
 // FaultsAreOn reports whether a time lies between the start-up phase and the quiet phase.
@@ -49,6 +50,7 @@ type Source struct {
 	Reseed       kernel.Redraw
 	Branches     []kernel.Branch
 	Unrestricted bool // random faults have no budget
+	SkipsScript  bool // the faults of the test's script do not happen
 }
 
 // Plan holds the faults and the phases of a run.
@@ -59,6 +61,12 @@ type Plan struct {
 	Takedowns func() []fault.Takedown
 	// HasListedOperations is [failover.System.HasListedOperations].
 	HasListedOperations bool
+	// Writes becomes [failover.System.Writes].
+	Writes []string
+	// HasOwnLengths says that [Plan.SetOwnLengths] was called.
+	HasOwnLengths bool
+	// IsShortened says that the search of failovers has made the run shorter than the test's own runs.
+	IsShortened bool
 
 	Phases
 	Source
@@ -92,7 +100,19 @@ func New(phases Phases, source Source, m *machines.Set, p *programs.Set, s *serv
 }
 
 // AddRules adds rules for random faults.
-func (p *Plan) AddRules(rules fault.Rules) { p.rules, p.hasRules = append(p.rules, rules...), true }
+func (p *Plan) AddRules(rules fault.Rules) {
+	if !p.hasRules {
+		p.rules = nil // they were the default
+	}
+	p.rules, p.hasRules = append(p.rules, rules...), true
+}
+
+// SetDefaultRules sets the rules of a setup that chooses none, before or after this call.
+func (p *Plan) SetDefaultRules(rules fault.Rules) {
+	if !p.hasRules {
+		p.rules = rules
+	}
+}
 
 // HasRules reports whether the setup has chosen its rules, even if it has chosen none.
 func (p *Plan) HasRules() bool { return p.hasRules }
@@ -110,8 +130,21 @@ func (p *Plan) SetLengths(faults, quiet time.Duration) {
 	p.End = p.Quiet + quiet
 }
 
+// SetOwnLengths replaces the lengths that the test's options have. A replay keeps its lengths, and the search of failovers
+// still resizes the fault phase.
+func (p *Plan) SetOwnLengths(faults, quiet time.Duration) {
+	if p.HasOwnLengths = true; p.Replay == nil {
+		p.Quiet, p.End = faults, faults+quiet
+		p.resizeForFailover()
+	}
+}
+
 // AddScript adds faults that happen in every run.
-func (p *Plan) AddScript(faults []fault.Fault) { p.script = append(p.script, faults...) }
+func (p *Plan) AddScript(faults []fault.Fault) {
+	if !p.SkipsScript {
+		p.script = append(p.script, faults...)
+	}
+}
 
 // Arm plans the faults that follow the start-up phase. Everything it draws is fixed by the seed.
 func (p *Plan) Arm() error {

@@ -256,6 +256,15 @@ func (p *Set) Enter() *simgo.Process {
 	return process
 }
 
+// Call calls f as [Set.Enter] would let it run. Packages that the race detector instruments must use it.
+func (p *Set) Call(f func()) {
+	if p.Any() && simgo.Current() != nil {
+		simgo.Current().Call(f)
+		return
+	}
+	f()
+}
+
 // Leave ends the call that [Set.Enter] has begun.
 func Leave(p *simgo.Process) {
 	if p != nil {

@@ -1,0 +1,238 @@
+package workload
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/hmdsefi/faultline/check"
+	"github.com/hmdsefi/faultline/history"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// audit is the client that works after the faults, when the other clients are silent. It reads every server until they agree
+// and have all confirmed writes. Then it writes once more. The run ends as soon as that is decided.
+type audit struct {
+	*caller
+	deadline time.Duration
+	isDone   bool
+	verdict  verdict
+}
+
+// reading is what one server has returned to the audit.
+type reading struct {
+	node  string
+	state []any // of each object
+	ops   []*history.Operation
+}
+
+func (c *cluster) addAudit() {
+	a := &audit{caller: &caller{cluster: c}}
+	c.addClient("reader-final", func(me *caller) {
+		c.simulator(func() { a.caller = me })
+		a.run()
+	})
+	// A function may ignore its timeout.
+	c.parts.IsBusy = func() bool { return !a.isDone && c.now() < c.quiet()+4*(c.times.timeout+a.bound()) }
+	caughtUp := c.world.Reachable("a server has to catch up")
+	for _, name := range c.checks() {
+		c.parts.Checks.FinalAtAnyLength(name, func() error {
+			if !a.isDone {
+				a.isDone, a.verdict = true, verdict{checkResponds, a.describeHang()}
+			}
+			if name == a.verdict.check {
+				return a.verdict.err
+			}
+			return nil
+		})
+	}
+	c.parts.Checks.FinalAtAnyLength("the summary of the workload", func() error {
+		c.remark(caughtUp)
+		return nil
+	})
+}
+
+// bound returns how long the system may take to recover.
+func (a *audit) bound() time.Duration { return a.times.within + a.outages.backoff(a.quiet()) }
+
+func (a *audit) run() {
+	a.process.SleepUntil(kernel.Time(a.quiet()))
+	a.awaitSilence()
+	a.deadline = a.now() + a.bound()
+	found := a.settle()
+	if found.err == nil && a.opt.promises(Progress) {
+		a.deadline = a.now() + a.bound()
+		found = a.writeAgain()
+	}
+	a.simulator(func() { a.isDone, a.verdict = true, found })
+}
+
+// awaitSilence waits until the calls of the other clients have returned.
+func (a *audit) awaitSilence() {
+	for isSilent := false; !isSilent && a.now() <= a.quiet()+2*a.timeout; {
+		a.client.Sleep(a.times.tick)
+		a.simulator(func() { isSilent = a.running == 0 })
+	}
+}
+
+// repeat calls try with growing pauses, until it returns true or the deadline has passed.
+func (a *audit) repeat(try func() bool) {
+	for began := a.now(); !try() && a.now() < a.deadline; {
+		a.client.Sleep(min(max(a.times.tick, (a.now()-began)/2), a.deadline-a.now()))
+	}
+}
+
+// settle reads the servers until the verdict cannot change any more.
+func (a *audit) settle() (found verdict) {
+	a.repeat(func() bool {
+		readings, unsettled := a.readServers()
+		var ahead outlook
+		a.simulator(func() { found, ahead = a.judge(readings, unsettled) })
+		hasWaited := a.now() > a.quiet()+2*a.timeout+2*a.times.takeover
+		return ahead == decided || ahead == failsAnyway && hasWaited
+	})
+	return found
+}
+
+// readServers returns what the servers that respond have. The verdict says if too few respond, or if they differ.
+func (a *audit) readServers() (readings []reading, unsettled verdict) {
+	late := func(check, problem string, err error) verdict {
+		waited := (a.now() - a.quiet()).Round(time.Second)
+		return verdict{check, fmt.Errorf("%s %v after the faults, so %s\n%w", problem, waited, noLevel, err)}
+	}
+	var undos []operation
+	a.simulator(func() { undos = slices.Clone(a.members.undos) })
+	for _, undo := range undos {
+		if got := a.callAny(0, undo); got.err != nil {
+			return nil, late(checkResponds, "a change of the membership cannot be undone", errors.New(got.String()))
+		}
+	}
+	if a.opt.State != nil {
+		if err := a.compareStates(); err != nil {
+			return nil, late(checkConverges, "the servers have different states", err)
+		}
+	}
+	var failures []error
+	for _, node := range a.names {
+		r, err := a.readServer(node)
+		if err != nil {
+			failures = append(failures, err)
+			continue
+		}
+		readings = append(readings, r)
+	}
+	switch {
+	case len(readings) == 0:
+		return nil, late(checkResponds, "no server responds to reads", errors.Join(failures...))
+	case !a.opt.promises(Convergence):
+		return readings, verdict{}
+	case len(failures) > 0 && a.allServersRead:
+		return nil, late(checkResponds, "a server does not respond to reads", errors.Join(failures...))
+	}
+	for i := range a.objects {
+		states := map[string]any{}
+		for _, r := range readings {
+			states[r.node] = r.state[i]
+		}
+		if err := converge(states); err != nil {
+			return nil, late(checkConverges, "the servers return different values", err)
+		}
+	}
+	return readings, verdict{}
+}
+
+// readServer reads all objects at one server. The error is the first read that has failed.
+func (c *caller) readServer(node string) (r reading, err error) {
+	r.node = node
+	call := func(op operation) result {
+		got := c.call(0, op, node)
+		r.ops = append(r.ops, got.Operation)
+		return got
+	}
+	for _, o := range c.objects {
+		state, err := o.readAll(call)
+		if err != nil {
+			return r, errors.New(r.ops[len(r.ops)-1].String())
+		}
+		r.state = append(r.state, state)
+	}
+	return r, nil
+}
+
+// compareStates returns an error unless all servers return the same from Options.State.
+func (c *caller) compareStates() error {
+	op := operation{
+		function: function{name: "state", field: "Options.State"},
+		call:     func(at Call) (any, error) { return c.opt.State(at) },
+	}
+	states := map[string]any{}
+	for _, node := range c.names {
+		got := c.call(0, op, node)
+		if got.err != nil {
+			return errors.New(got.String())
+		}
+		states[node] = got.Output
+	}
+	return converge(states)
+}
+
+func converge(states map[string]any) error {
+	return check.Convergence{States: func() map[string]any { return states }}.Check(nil)
+}
+
+// writeAgain demands that each object can still be changed. It comes last, because a write can repair a replica.
+func (a *audit) writeAgain() (found verdict) {
+	round := 0
+	for _, o := range a.objects {
+		var last result
+		a.repeat(func() bool {
+			round++
+			return o.finish(func(op operation) result {
+				last = a.callAny(0, op)
+				return last
+			}, a.id(round)) == nil
+		})
+		if last.err != nil {
+			waited := (a.now() - a.quiet()).Round(time.Second)
+			return verdict{checkResponds, fmt.Errorf("no server confirms a write %v after the faults, so %s\n%v", waited, noLevel, last.Operation)}
+		}
+	}
+	return verdict{}
+}
+
+// describeHang names the call that keeps the audit from ending.
+func (a *audit) describeHang() error {
+	for op := range a.world.History().All() {
+		if _, isOurs := op.Input.(input); isOurs && !op.Done() {
+			return fmt.Errorf("a call has not returned; let its function end when the Call does\n%v", op)
+		}
+	}
+	return errors.New("the servers respond too slowly for the final reads; raise Options.Within")
+}
+
+// remark tells the summary of the test what a passing run has not shown.
+func (c *cluster) remark(caughtUp func()) {
+	add := c.parts.Programs.AddRemark
+	if missed := c.outages.mostMissed; missed > 0 {
+		caughtUp()
+		add(run.Remark{IsNote: true, Most: true, Times: missed, Text: "a server had to catch up; " +
+			"lower the system's snapshot threshold in the test if it is not well below the number of writes that the server had missed"})
+	}
+	if !c.allServersRead && c.opt.State == nil && c.opt.promises(Convergence) {
+		add(run.Remark{IsNote: true, Text: "some servers refuse reads, so their state was not compared; set workload.Options.State"})
+	}
+	tried, confirmed := 0, 0
+	for _, r := range c.records {
+		if r.Invoke.Time < c.quiet() {
+			tried++
+			if r.isWrite && r.Status == history.OK {
+				confirmed++
+			}
+		}
+	}
+	if confirmed == 0 && tried > 0 {
+		add(run.Remark{Text: "no write succeeded before the faults ended, so the run shows little"})
+	}
+}

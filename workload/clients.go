@@ -1,0 +1,148 @@
+package workload
+
+import (
+	"cmp"
+	"fmt"
+	"math/rand/v2"
+)
+
+// callbackLanes is how many nodes make up each client of callback servers. Such a node waits for one response at a time.
+const callbackLanes = 3
+
+// mostPerTick is how many operations a client in ordinary Go begins at once.
+const mostPerTick = 64
+
+// task is the work of one round of a client. It makes calls.
+type task func(c *caller, round int)
+
+// role is what a client does. Its functions run within the simulator.
+type role struct {
+	// demand returns how many more rounds the client should begin. It is asked once for each tick.
+	demand func() int
+	// plan returns the work of a round. Only the timing of a round may depend on the faults. So shrinking can
+	// remove a fault and keep the rounds.
+	plan func(r *rand.Rand, id string) task
+}
+
+// addClients adds the clients that work during the faults.
+func (c *cluster) addClients() {
+	for i, node := range c.names {
+		c.addRole("client-"+node, c.stayingRole(i))
+	}
+	c.addRole("client-roaming", c.roamingRole())
+	for i, node := range c.names {
+		c.addRole("burst-"+node, c.burstRole(i))
+		c.addRole("probe-"+node, c.probeRole(i))
+	}
+}
+
+// stayingRole reads and writes at one server, also while that server is cut off or paused.
+func (c *cluster) stayingRole(server int) role {
+	pace := c.outages.newPace(c.names[server])
+	return role{
+		demand: pace.rounds,
+		plan: func(r *rand.Rand, id string) task {
+			op := c.objects[r.IntN(len(c.objects))].random(r, id)
+			if r.IntN(4) == 3 && c.freshest != nil {
+				op = *c.freshest
+			}
+			return func(me *caller, round int) { me.call(round, op, c.names[server]) }
+		},
+	}
+}
+
+// roamingRole looks for a server that accepts writes, and stays there until a write fails. It reads half of its writes back
+// at once, at any server.
+func (c *cluster) roamingRole() role {
+	pace := c.outages.newPace("roaming")
+	node, redirect, isLost := c.names[0], "", false
+	return role{
+		demand: func() int {
+			if isLost || !c.outages.hasWritten {
+				return pace.roundsAtFullSpeed()
+			}
+			return pace.rounds()
+		},
+		plan: func(r *rand.Rand, id string) task {
+			op := c.objects[r.IntN(len(c.objects))].write(r, id, false)
+			readsBack, reader := r.IntN(2) == 1 && op.readBack != nil, c.names[r.IntN(len(c.names))]
+			if isLost {
+				node = cmp.Or(take(&redirect), c.after(node))
+			}
+			isLost = true // until the write has succeeded
+			target := node
+			return func(me *caller, round int) {
+				written := me.call(round, op, target)
+				c.simulator(func() {
+					if redirect = written.redirect; written.err == nil {
+						node, isLost = target, false
+					}
+				})
+				if readsBack && written.err == nil {
+					me.call(round, *op.readBack, reader)
+				}
+			}
+		},
+	}
+}
+
+// burstRole sends many writes at once to one server.
+func (c *cluster) burstRole(server int) role {
+	return role{
+		demand: func() int { return take(&c.outages.bursts[server]) },
+		plan: func(r *rand.Rand, id string) task {
+			op := c.objects[r.IntN(len(c.objects))].write(r, id, true)
+			return func(me *caller, round int) { me.call(round, op, c.names[server]) }
+		},
+	}
+}
+
+// addRole adds the nodes of a client.
+func (c *cluster) addRole(name string, does role) {
+	owed, askedAt := 0, c.now()
+	due := func(most int) (count int, goesOn bool) {
+		c.simulator(func() {
+			if now := c.now(); now != askedAt {
+				c.outages.look()
+				if demand := does.demand(); demand > 0 {
+					owed = demand // what the lanes have not managed is dropped
+				}
+				askedAt = now
+			}
+			count, goesOn = min(owed, most), c.now() < c.quiet()
+			owed -= count
+		})
+		return count, goesOn
+	}
+	if !c.hasCallbacks {
+		c.addClient(name, func(me *caller) { me.work(does, func() (int, bool) { return due(mostPerTick) }) })
+		return
+	}
+	for lane := range callbackLanes {
+		c.addClient(fmt.Sprint(name, "-", lane+1), func(me *caller) { me.work(does, func() (int, bool) { return due(1) }) })
+	}
+}
+
+// work makes the rounds of a client until the faults end.
+func (c *caller) work(does role, due func() (count int, goesOn bool)) {
+	for round := range c.process.OperationsAtTicks(c.times.tick, due) {
+		var do task
+		c.simulator(func() { do = does.plan(c.process.Rand, c.id(round)) })
+		c.start(func() { do(c, round) })
+	}
+}
+
+// start calls f. In ordinary Go it does not wait for f.
+func (c *caller) start(f func()) {
+	if c.hasCallbacks {
+		f()
+	} else {
+		go f()
+	}
+}
+
+// take returns the value of a variable, and resets the variable.
+func take[T any](variable *T) (value T) {
+	value, *variable = *variable, value
+	return value
+}

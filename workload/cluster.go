@@ -1,0 +1,178 @@
+package workload
+
+import (
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+	"time"
+
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/faultline"
+	"github.com/hmdsefi/faultline/history"
+	"github.com/hmdsefi/faultline/internal/runner/world"
+	"github.com/hmdsefi/faultline/internal/runner/world/machines"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// defaultBudget is the budget of a test that sets none.
+const defaultBudget = 2 * time.Minute
+
+// Add adds the clients and the checks of some workloads to a world. Call it once, in the setup of [faultline.Run], after the
+// servers were added. A mistake in the arguments is a setup error.
+//
+// Add also changes three defaults:
+//
+//   - The faults are [fault.Default] and [fault.LongOutages], unless the setup calls [faultline.World.Faults].
+//   - The length of a run follows from the takeover, unless [faultline.Options] has a Duration or a QuietFor. In any case
+//     the run goes on until the replicas have been compared.
+//   - The budget is two minutes, unless FAULTLINE_BUDGET or the number of seeds is set.
+func Add(w *faultline.World, opt Options, workloads ...Workload) {
+	c := &cluster{world: w, parts: world.PartsOf(w), opt: opt}
+	if err := c.configure(workloads); err != nil {
+		w.Sim().Misuse(fmt.Errorf("workload: %w", err))
+		return
+	}
+	observed, isRehearsal := c.parts.Rehearsal()
+	c.traffic = watchTraffic(c.parts.Machines.Net, c.names)
+	if isRehearsal {
+		c.addRehearsal(observed)
+		return
+	}
+	c.times, c.allServersRead = timesOf(opt, observed), observed.AllServersRead
+	c.setDefaults()
+	c.outages = watchOutages(c)
+	c.addClients()
+	c.addOperators()
+	c.addAudit()
+	if opt.promises(Progress) {
+		c.checkProgress()
+	}
+}
+
+// cluster is the system under test in one run, with what its clients know. Clients in ordinary Go use the fields
+// that change only within [cluster.simulator].
+type cluster struct {
+	world *faultline.World
+	parts *world.World
+	opt   Options
+
+	servers        []*kernel.Node
+	names          []string // of the servers
+	hasCallbacks   bool     // the servers are callback nodes, and so are the clients
+	allServersRead bool     // in the first run
+	times          times
+
+	objects []object
+	admins  []Admin
+	clients int // how many have been added
+
+	traffic   *traffic
+	outages   *outages
+	records   []record   // of the operations on objects
+	running   int        // calls that have not returned
+	accepting string     // the server that has last confirmed a write
+	freshest  *operation // the read that shows the latest confirmed write; may be nil
+	members   membership
+}
+
+// record is an operation of the history, with what it has worked on.
+type record struct {
+	*history.Operation
+	object  object
+	isWrite bool
+}
+
+// configure checks the arguments of [Add], and takes them.
+func (c *cluster) configure(workloads []Workload) error {
+	switch {
+	case len(c.parts.Plan.Writes) > 0:
+		return errors.New("Add is called twice; pass all workloads to one call") //nolint:staticcheck // it begins with a name
+	case !c.parts.Plan.IsDefault && c.parts.Plan.Quiet == 0:
+		return errors.New("the replicas are compared in the quiet phase, and faultline.Options.QuietFor says that there is none; remove it")
+	}
+	if err := errors.Join(c.opt.validate(), c.findServers()); err != nil {
+		return err
+	}
+	for i, w := range workloads {
+		if w == nil {
+			return fmt.Errorf("workload number %d is nil", i+1)
+		}
+		if err := w.addTo(c); err != nil {
+			return err
+		}
+	}
+	if len(c.objects) == 0 {
+		return errors.New("nothing is written; pass Keys, Counter, Log, Queue or Lock to Add")
+	}
+	return nil
+}
+
+func (c *cluster) findServers() error {
+	all := c.parts.Machines
+	servers := all.Group(machines.Servers)
+	if c.opt.Servers != nil {
+		servers = nil
+	}
+	for i, n := range c.opt.Servers {
+		if n == nil || n.Sim() != all.Sim {
+			return fmt.Errorf("Options.Servers[%d] is no node of this world; pass the nodes that this call of the setup has added", i)
+		}
+		servers = append(servers, all.Of(n.Node))
+	}
+	if len(servers) == 0 {
+		return errors.New("there are no servers; add them before the workload")
+	}
+	c.hasCallbacks = servers[0].Kind == machines.Callback
+	for _, m := range servers {
+		if isCallback := m.Kind == machines.Callback; isCallback != c.hasCallbacks {
+			return fmt.Errorf("only one of %s and %s is a callback node, and a client cannot call both; set Options.Servers", servers[0].Name(), m.Name())
+		}
+		c.servers, c.names = append(c.servers, m.Node), append(c.names, m.Name())
+	}
+	c.accepting = c.names[0]
+	return nil
+}
+
+// addObject adds the object of a workload. writes are its functions that change the state.
+func (c *cluster) addObject(o object, name string, writes ...function) error {
+	if slices.ContainsFunc(c.objects, func(other object) bool { return reflect.TypeOf(other) == reflect.TypeOf(o) }) {
+		return fmt.Errorf("%s is passed twice; a test has at most one workload of each type", name)
+	}
+	c.objects = append(c.objects, o)
+	for _, f := range writes {
+		c.parts.Plan.Writes = append(c.parts.Plan.Writes, f.name)
+	}
+	return nil
+}
+
+func (c *cluster) setDefaults() {
+	c.parts.Budget = defaultBudget
+	c.parts.Plan.SetDefaultRules(slices.Concat(fault.Default(), fault.LongOutages()))
+	if c.parts.Plan.IsDefault {
+		c.parts.Plan.SetOwnLengths(c.times.faultPhase, c.times.takeover)
+	}
+}
+
+// simulator calls f within the simulator, where no other goroutine runs.
+func (c *cluster) simulator(f func()) { c.parts.Programs.Call(f) }
+
+func (c *cluster) now() time.Duration { return c.parts.Sim.Now().Sub(0) }
+
+// quiet returns when the faults end. That time is known once the clients have started.
+func (c *cluster) quiet() time.Duration { return c.parts.Plan.Quiet }
+
+// after returns the server that follows a server, or the first server if node is none.
+func (c *cluster) after(node string) string {
+	return c.names[(slices.Index(c.names, node)+1)%len(c.names)]
+}
+
+// operationsOf returns the history of an object.
+func (c *cluster) operationsOf(o object) (ops []*history.Operation) {
+	for _, r := range c.records {
+		if r.object == o {
+			ops = append(ops, r.Operation)
+		}
+	}
+	return ops
+}

@@ -1,0 +1,147 @@
+package workload
+
+import (
+	"cmp"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+
+	"github.com/hmdsefi/faultline/check"
+	"github.com/hmdsefi/faultline/check/linear"
+	"github.com/hmdsefi/faultline/history"
+)
+
+// Counter is a counter that is 0 at first.
+type Counter struct {
+	// Increment adds 1. Required.
+	Increment func(c Call) error
+	// Get returns the count. Required.
+	Get func(c Call) (int64, error)
+
+	mistake error // in the arguments of [HTTP.Counter]
+}
+
+var (
+	incrementFunction = function{name: "increment", field: "Counter.Increment", isWrite: true}
+	countFunction     = function{name: "count", field: "Counter.Get"}
+)
+
+func (n Counter) addTo(c *cluster) error {
+	if err := cmp.Or(n.mistake, required(incrementFunction, countFunction, n.Increment != nil, n.Get != nil)); err != nil {
+		return err
+	}
+	return c.addObject(&counter{n}, "Counter", incrementFunction)
+}
+
+type counter struct{ Counter }
+
+func (n *counter) increment() operation {
+	return operation{object: n, function: incrementFunction, call: withoutOutput(n.Increment), readBack: new(n.get())}
+}
+
+func (n *counter) get() operation {
+	return operation{object: n, function: countFunction, call: func(c Call) (any, error) { return n.Get(c) }}
+}
+
+func (n *counter) random(r *rand.Rand, _ string) operation {
+	if r.IntN(2) == 0 {
+		return n.get()
+	}
+	return n.increment()
+}
+
+func (n *counter) write(*rand.Rand, string, bool) operation { return n.increment() }
+
+func (n *counter) learn(*history.Operation) {}
+
+func (n *counter) rehearse(r *rehearsal) error {
+	isCounted := func(got *history.Operation) bool {
+		tried := slices.DeleteFunc(r.operationsOf(n), func(op *history.Operation) bool {
+			return op.Function != incrementFunction.name || op.Status == history.Fail
+		})
+		return outputOf[int64](got) >= 2 && outputOf[int64](got) <= int64(len(tried))
+	}
+	return inTurn(
+		func() error { return r.expectOutput(n.get(), int64(0), "before the first increment") },
+		func() error { return r.succeed(n.increment()) },
+		func() error { return r.succeed(n.increment()) },
+		func() error { return r.expect(n.get(), "2 after two increments", isCounted) },
+	)
+}
+
+func (n *counter) readAll(call func(operation) result) (any, error) {
+	got := call(n.get())
+	return got.Output, got.err
+}
+
+func (n *counter) finish(call func(operation) result, _ string) error { return call(n.increment()).err }
+
+// bounds returns the checker for the counts that isChecked selects.
+func bounds(isChecked func(*history.Operation) bool) check.Counter {
+	return check.Counter{
+		Add:  func(op *history.Operation) (int64, bool) { return 1, !isRead(op) },
+		Read: func(op *history.Operation) (int64, bool) { return outputOf[int64](op), isChecked(op) },
+	}
+}
+
+func (n *counter) checkWritten(ops operations) error {
+	return bounds(isRead).Check(fromTheStart(ops, isRead))
+}
+
+func (n *counter) checkLasting(ops operations, end ending) error {
+	all := slices.Collect(ops)
+	checker := bounds(end.isFinal)
+	if end.mustLast(all[0]) {
+		return checker.Check(ops)
+	}
+	// The increments before a restart may be lost. A count after the restart shows how many are left.
+	base := strongestBase(all, end)
+	if base == nil {
+		return nil
+	}
+	checker.Initial = outputOf[int64](base)
+	for i, op := range all {
+		if op.Status == history.OK && !isRead(op) && op.Invoke.Event <= base.Return.Event {
+			unsure := *op
+			unsure.Status = history.Unknown
+			all[i] = &unsure
+		}
+	}
+	if err := checker.Check(slices.Values(all)); err != nil {
+		return fmt.Errorf("%w\nthat includes only the increments after %v, and no server has restarted since", err, base)
+	}
+	return nil
+}
+
+// strongestBase returns the count after the last restart that demands the most, with the confirmed increments that follow
+// it. It returns nil if there is no such count.
+func strongestBase(ops []*history.Operation, end ending) (base *history.Operation) {
+	var most int64
+	for i, read := range ops {
+		if !isRead(read) || read.Status != history.OK || !end.mustLast(read) || end.isFinal(read) {
+			continue
+		}
+		demanded := outputOf[int64](read)
+		for _, later := range ops[i:] {
+			if !isRead(later) && later.Status == history.OK && later.Invoke.Event > read.Return.Event {
+				demanded++
+			}
+		}
+		if base == nil || demanded > most {
+			base, most = read, demanded
+		}
+	}
+	return base
+}
+
+func (n *counter) checkOrder(ops operations, linearize linearizer) error {
+	if err := bounds(isRead).Check(ops); err != nil { // it is much faster than a search that finds no order
+		return err
+	}
+	return linearize(linear.Counter(func(op *history.Operation) linear.Call {
+		if isRead(op) {
+			return linear.Count("", outputOf[int64](op))
+		}
+		return linear.Add("", 1)
+	}), ops)
+}

@@ -1,0 +1,42 @@
+// Package workload tests a replicated system the way Jepsen does, from a few lines. You say how to call the system and
+// what it promises. The package supplies the clients, the history, the checks and the faults.
+//
+//	func TestStore(t *testing.T) {
+//		faultline.Run(t, faultline.Options{}, func(w *faultline.World) {
+//			w.Commands(3, "kv", ".").Ready(faultline.Listens(8080))
+//			keys := workload.HTTP{Port: 8080}.Keys("PUT /kv/{key}", "GET /kv/{key}")
+//			workload.Add(w, workload.Options{Level: workload.Linearizable}, keys)
+//		})
+//	}
+//
+// That test runs three replicas of the main package in its directory, unmodified.
+//
+// # Workloads
+//
+// [Keys], [Counter], [Log], [Queue] and [Lock] each have one function for each operation. [HTTP] writes those functions from
+// requests. For gRPC, a client library or callback nodes, write them yourself: each gets a [Call] that names its server.
+// An error is an unknown outcome, unless [Refused] has marked it or nothing was sent. [Admin] adds an administrative
+// operation, such as a snapshot.
+//
+// # Promises
+//
+// The [Level] says what reads may return. Each level also demands that confirmed writes last, that the replicas converge,
+// and that a connected majority makes progress. [Options.Without] drops such a promise by name. A failure names the
+// strongest level that still holds in its run. The verdicts come from the module check.
+//
+// # A test
+//
+// The first run has no faults. It waits for the first election, and tries each function. If a function is wrong, the test
+// stops and shows the call. That run then pauses each server in turn to measure the takeover, from which all other times follow.
+//
+// In the other runs, some clients stay with their server while it is cut off or paused, and one client looks for a server that
+// accepts writes. They send bursts to both sides of a partition, and probe a server when it takes over or returns. After the faults
+// they fall silent, and a last client reads every server until the servers agree.
+//
+// The file docs/workloads.md of the repository is the guide.
+//
+// # Limits
+//
+// There are no transactions and no watches. Progress counts a majority of all servers of the world, so drop it for a system
+// with shards or with servers of several kinds.
+package workload

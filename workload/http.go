@@ -1,0 +1,225 @@
+package workload
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"net/http"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// HTTP makes workloads for servers that speak HTTP. Its methods take one request for each function:
+//
+//	"PUT /kv/{key}"
+//	"POST /set?key={key}&value={value}"
+//	`POST /key {"{key}": "{value}"}`
+//
+// A request has a method, a path and an optional body. If it writes a value and has no {value}, the value is its body.
+//
+// A status from 200 to 299 is a success. The statuses 301, 307 and 308 are a [Redirect]. Other statuses are unknown outcomes,
+// unless they are among the Refusals, or a method gives them a meaning.
+//
+// A response can have any format that shows values as they were sent, such as plain text or JSON. Each value is unique, so
+// the workload looks for its own values in the body. Replace a function of the returned workload if that does not fit,
+// as for values in base64.
+type HTTP struct {
+	// Port is the port of every server. 0 means 80.
+	Port int
+	// Refusals are the statuses that promise that the request has had no effect, such as 421.
+	Refusals []int
+	// Header is added to every request. Without a Content-Type, a body that is a JSON object gets application/json.
+	Header http.Header
+}
+
+// conflicts are the statuses that say that a condition does not hold.
+var conflicts = []int{http.StatusConflict, http.StatusPreconditionFailed, http.StatusLocked}
+
+// Keys returns a key-value store. The optional requests are for Delete and then for CompareAndSwap, and "" leaves one out.
+// The requests can have {key}, {value} and {old}. get may return the whole store, so it needs no {key}.
+//
+// The status 404 means that the key has no value. The statuses 409, 412 and 423 mean that a swap has found another value.
+func (h HTTP) Keys(put, get string, optional ...string) Keys {
+	p := h.parser("HTTP.Keys")
+	putRequest, getRequest := p.write(put, "key", "value"), p.read(get, "key")
+	k := Keys{
+		Put: func(c Call, key, value string) error { return putRequest.send(c, "key", key, "value", value).failure() },
+		Get: func(c Call, key string) (string, error) { return getRequest.send(c, "key", key).oneValue(key) },
+	}
+	if len(optional) > 2 {
+		p.fail(fmt.Errorf("it has %d requests; pass put, get, delete and compare-and-swap at most", 2+len(optional)))
+	}
+	if len(optional) > 0 && optional[0] != "" {
+		request := p.write(optional[0], "key")
+		k.Delete = func(c Call, key string) error { return request.send(c, "key", key).failure(http.StatusNotFound) }
+	}
+	if len(optional) > 1 && optional[1] != "" {
+		request := p.write(optional[1], "key", "old", "value")
+		k.CompareAndSwap = func(c Call, key, old, value string) (bool, error) {
+			r := request.send(c, "key", key, "old", old, "value", value)
+			return r.isSuccess(), r.failure(append([]int{http.StatusNotFound}, conflicts...)...)
+		}
+	}
+	k.mistake = p.mistake
+	return k
+}
+
+var integer = regexp.MustCompile(`-?[0-9]+`)
+
+// Counter returns a counter. The response to get must have exactly one number. The status 404 means 0.
+func (h HTTP) Counter(increment, get string) Counter {
+	p := h.parser("HTTP.Counter")
+	incrementRequest, getRequest := p.write(increment), p.read(get)
+	return Counter{
+		Increment: func(c Call) error { return incrementRequest.send(c).failure() },
+		Get: func(c Call) (int64, error) {
+			r := getRequest.send(c)
+			if !r.isSuccess() {
+				return 0, r.failure(http.StatusNotFound)
+			}
+			numbers := integer.FindAllString(r.body, -1)
+			if len(numbers) != 1 {
+				return 0, fmt.Errorf("the response has %d numbers; replace Counter.Get with a function that finds the count", len(numbers))
+			}
+			return strconv.ParseInt(numbers[0], 10, 64)
+		},
+		mistake: p.mistake,
+	}
+}
+
+// Log returns a log. In the request add, {value} is the entry. The status 404 means that the log is empty.
+func (h HTTP) Log(add, read string) Log {
+	p := h.parser("HTTP.Log")
+	appendRequest, readRequest := p.write(add, "value"), p.read(read)
+	return Log{
+		Append:  func(c Call, entry string) error { return appendRequest.send(c, "value", entry).failure() },
+		Read:    func(c Call) ([]string, error) { return readRequest.send(c).values(entryPrefix) },
+		mistake: p.mistake,
+	}
+}
+
+// Queue returns a queue. In the request put, {value} is the item. The status 404 means that the queue is empty.
+func (h HTTP) Queue(put, take string) Queue {
+	p := h.parser("HTTP.Queue")
+	putRequest, takeRequest := p.write(put, "value"), p.write(take)
+	return Queue{
+		Put:     func(c Call, item string) error { return putRequest.send(c, "value", item).failure() },
+		Take:    func(c Call) (string, error) { return takeRequest.send(c).oneValue(itemPrefix) },
+		mistake: p.mistake,
+	}
+}
+
+// Lock returns a lock without tokens. In the requests, {value} is the owner. holder may be "".
+//
+// The statuses 409, 412 and 423 mean that another owner holds the lock. The status 404 means that the lock is free.
+func (h HTTP) Lock(acquire, release, holder string) Lock {
+	p := h.parser("HTTP.Lock")
+	acquireRequest, releaseRequest := p.write(acquire, "value"), p.write(release, "value")
+	l := Lock{
+		Acquire: func(c Call, owner string) (int64, error) {
+			r := acquireRequest.send(c, "value", owner)
+			if slices.Contains(conflicts, r.status) {
+				return 0, Refused(r.failure())
+			}
+			return 0, r.failure()
+		},
+		Release: func(c Call, owner string) error {
+			return releaseRequest.send(c, "value", owner).failure(append([]int{http.StatusNotFound}, conflicts...)...)
+		},
+	}
+	if holder != "" {
+		request := p.read(holder)
+		l.Holder = func(c Call) (string, int64, error) {
+			owner, err := request.send(c).oneValue(ownerPrefix)
+			return owner, 0, err
+		}
+	}
+	l.mistake = p.mistake
+	return l
+}
+
+// Send sends a request without placeholders to c.Node, and returns the body of a successful response. It is for
+// your own functions, such as those of [Admin] and [Options.State]:
+//
+//	Do: func(c workload.Call, target string) error {
+//		_, err := api.Send(c, "POST /transfer/"+target)
+//		return err
+//	},
+func (h HTTP) Send(c Call, request string) (body string, err error) {
+	r, err := h.split(request)
+	if err != nil {
+		return "", Refused(fmt.Errorf("HTTP.Send: %w", err))
+	}
+	response := r.send(c)
+	return response.body, response.failure()
+}
+
+// parser reads the requests of one workload, and keeps the first mistake.
+type parser struct {
+	HTTP
+	method  string
+	mistake error
+}
+
+func (h HTTP) parser(method string) *parser { return &parser{HTTP: h, method: method} }
+
+func (p *parser) fail(err error) { p.mistake = cmp.Or(p.mistake, fmt.Errorf("%s: %w", p.method, err)) }
+
+var placeholder = regexp.MustCompile(`\{([A-Za-z]+)\}`)
+
+// read returns a request that changes nothing. It may have some placeholders.
+func (p *parser) read(text string, allowed ...string) request {
+	r, err := p.split(text)
+	if err != nil {
+		p.fail(err)
+	}
+	for _, found := range placeholder.FindAllStringSubmatch(text, -1) {
+		if !slices.Contains(allowed, found[1]) {
+			p.fail(fmt.Errorf("the request %q has the unknown placeholder %s; %s", text, found[0], describePlaceholders(allowed)))
+		}
+	}
+	r.isRead = true
+	return r
+}
+
+// write returns a request that must have some placeholders. The value can be its body instead.
+func (p *parser) write(text string, needed ...string) request {
+	r := p.read(text, needed...)
+	r.isRead = false
+	for _, name := range needed {
+		switch {
+		case strings.Contains(text, "{"+name+"}"):
+		case name == "value" && r.body == "":
+			r.body = "{value}"
+		default:
+			p.fail(fmt.Errorf("the request %q lacks {%s}; put it into the path or the body", text, name))
+		}
+	}
+	return r
+}
+
+func describePlaceholders(names []string) string {
+	if len(names) == 0 {
+		return "it can have none"
+	}
+	return "it can have {" + strings.Join(names, "}, {") + "}"
+}
+
+var errNoRequest = errors.New(`write a method, a path and an optional body, such as "PUT /kv/{key}"`)
+
+// split divides the text of a request.
+func (h HTTP) split(text string) (request, error) {
+	method, rest, _ := strings.Cut(text, " ")
+	path, body, _ := strings.Cut(rest, " ")
+	switch {
+	case h.Port < 0 || h.Port > 65535:
+		return request{}, fmt.Errorf("HTTP.Port is %d; use 1 to 65535", h.Port)
+	case slices.ContainsFunc(h.Refusals, func(status int) bool { return status < 300 || status > 599 }):
+		return request{}, fmt.Errorf("HTTP.Refusals is %v; use statuses from 300 to 599", h.Refusals)
+	case method == "" || strings.Trim(method, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") != "" || !strings.HasPrefix(path, "/"):
+		return request{}, fmt.Errorf("%q is no request; %w", text, errNoRequest)
+	}
+	return request{HTTP: h, method: method, path: path, body: body}, nil
+}

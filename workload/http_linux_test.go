@@ -1,0 +1,119 @@
+package workload_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/faultline"
+	"github.com/hmdsefi/faultline/workload"
+)
+
+// addWebStore adds three servers in ordinary Go that share one state. n3 redirects to n1.
+func addWebStore(w *faultline.World, d design) {
+	var mu sync.Mutex
+	shared := newState()
+	w.GoServers(3, func(n *faultline.Node) {
+		cache := map[string]reply{}
+		_ = http.ListenAndServe(":8080", http.HandlerFunc(func(out http.ResponseWriter, r *http.Request) {
+			body, err := io.ReadAll(r.Body)
+			if err != nil {
+				return
+			}
+			c := command{Do: r.URL.Path[1:], Key: r.FormValue("key"), Old: r.FormValue("old"), Value: string(body)}
+			if r.Header.Get("Content-Type") == "application/json" {
+				_ = json.Unmarshal(body, &c)
+			}
+			mu.Lock()
+			defer mu.Unlock()
+			switch old, isCached := cache[c.Key]; {
+			case n.Name() == "n3":
+				http.Redirect(out, r, "http://n1:8080"+r.RequestURI, http.StatusTemporaryRedirect)
+			case r.Header.Get("Token") != "secret":
+				http.Error(out, "who are you?", http.StatusForbidden)
+			case d.cachesReads && c.Do == "get" && isCached && old.Text != "" && strings.HasPrefix(c.Key, "b"):
+				respond(out, c, old)
+			default:
+				result := shared.apply(c)
+				if c.Do == "get" {
+					cache[c.Key] = result
+				}
+				respond(out, c, result)
+			}
+		}))
+	})
+}
+
+func respond(out http.ResponseWriter, c command, r reply) {
+	switch {
+	case r.Refusal != "", c.Do == "cas" && r.Number == 0:
+		out.WriteHeader(http.StatusConflict)
+	case c.Do == "get" && r.Text == "":
+		out.WriteHeader(http.StatusNotFound)
+	case c.Do == "count":
+		_, _ = fmt.Fprintf(out, `{"count": %d}`, r.Number)
+	case c.Do == "read":
+		_, _ = io.WriteString(out, strings.Join(r.List, ""))
+	default:
+		_ = json.NewEncoder(out).Encode(r)
+	}
+}
+
+var api = workload.HTTP{Port: 8080, Header: http.Header{"token": {"secret"}}}
+
+func webKeys() workload.Keys {
+	return api.Keys(`POST /put {"Key": "{key}", "Value": "{value}"}`, "GET /get?key={key}", "POST /delete?key={key}", "POST /cas?key={key}&old={old}")
+}
+
+func setupWebStore(w *faultline.World) {
+	addWebStore(w, design{})
+	workload.Add(w, workload.Options{},
+		webKeys(),
+		api.Counter("GET /increment", "GET /count"), // net/http must not repeat it
+		api.Log("POST /append", "GET /read"),
+		api.Queue("POST /enqueue", "GET /dequeue"),
+		api.Lock("POST /acquire", "POST /release", "GET /holder"),
+	)
+	w.Faults(fault.Default())
+}
+
+func TestHTTP(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds a test binary with the simulated runtime")
+	}
+	faultline.ContinueSimulated(t)
+	t.Run("correct store", func(t *testing.T) { faultline.Run(t, faultline.Options{Seeds: 8}, setupWebStore) })
+	t.Run("replay", func(t *testing.T) { checkReplays(t, 2, setupWebStore) })
+	t.Run("stale read", func(t *testing.T) {
+		faultline.ExpectFailure(t, faultline.Options{}, "operations are linearizable", func(w *faultline.World) {
+			addWebStore(w, design{cachesReads: true})
+			workload.Add(w, workload.Options{Without: workload.Convergence}, webKeys())
+		})
+	})
+	for name, c := range map[string]struct {
+		wrong workload.Workload
+		want  []string
+	}{
+		"no token": {
+			workload.HTTP{Port: 8080}.Keys("PUT /put?key={key}", "GET /get?key={key}"),
+			[]string{"Keys.Put fails at every server", `request:  PUT http://n1:8080/put?key=k0 "k0-c0-1"`, `response: 403 Forbidden "who are you?"`},
+		},
+		"wrong port": {workload.HTTP{}.Counter("POST /increment", "GET /count"), []string{"connection refused", "request:  GET http://n2:80/count"}},
+		"wrong read": {
+			api.Keys("PUT /put?key={key}", "GET /get?name={key}"),
+			[]string{`Keys.Get does not return "k0-c0-1" after a put`, "request:  GET http://n1:8080/get?name=k0", "response: 404 Not Found"},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			wantSetupError(t, faultline.Options{}, func(w *faultline.World) {
+				addWebStore(w, design{})
+				workload.Add(w, workload.Options{}, c.wrong)
+			}, c.want...)
+		})
+	}
+}

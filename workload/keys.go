@@ -1,0 +1,279 @@
+package workload
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+
+	"github.com/hmdsefi/faultline/check"
+	"github.com/hmdsefi/faultline/check/linear"
+	"github.com/hmdsefi/faultline/history"
+)
+
+// Keys is a key-value store that is empty at first. Keys and values consist of letters, digits and hyphens, and no
+// value is written twice.
+type Keys struct {
+	// Put sets a key. Required.
+	Put func(c Call, key, value string) error
+	// Get returns the value of a key, or "" if the key has none. Required.
+	Get func(c Call, key string) (value string, err error)
+	// Delete removes a key, and also succeeds if the key has no value. It may be nil.
+	Delete func(c Call, key string) error
+	// CompareAndSwap sets a key if its value is old, which is never "". It may be nil.
+	CompareAndSwap func(c Call, key, old, value string) (swapped bool, err error)
+
+	mistake error // in the arguments of [HTTP.Keys]
+}
+
+var (
+	putFunction    = function{name: "put", field: "Keys.Put", isWrite: true}
+	getFunction    = function{name: "get", field: "Keys.Get"}
+	deleteFunction = function{name: "delete", field: "Keys.Delete", isWrite: true}
+	// A swap that fails may be only a read, so it shows no progress.
+	casFunction = function{name: "cas", field: "Keys.CompareAndSwap"}
+)
+
+func (k Keys) addTo(c *cluster) error {
+	if err := cmp.Or(k.mistake, required(putFunction, getFunction, k.Put != nil, k.Get != nil)); err != nil {
+		return err
+	}
+	return c.addObject(&keys{Keys: k, cluster: c, seen: map[string]string{}}, "Keys", putFunction, deleteFunction)
+}
+
+// Operations meet on the hot keys. The cold keys are seldom overwritten, so they keep their damage until the final reads.
+// Bursts have their own keys, so that they overwrite no damage either.
+const (
+	hotKeys  = 2
+	coldKeys = 8
+	bulkKeys = 2
+)
+
+type keys struct {
+	Keys
+	cluster *cluster
+	seen    map[string]string // for each key that may have been written, the value that a client has last seen
+}
+
+func drawKey(r *rand.Rand) string {
+	if r.IntN(2) == 0 {
+		return fmt.Sprint("k", r.IntN(hotKeys))
+	}
+	return fmt.Sprint("k", hotKeys+r.IntN(coldKeys))
+}
+
+func (k *keys) put(key, id string) operation {
+	value := key + "-" + id
+	call := withoutOutput(func(c Call) error { return k.Put(c, key, value) })
+	return operation{object: k, function: putFunction, input: input{Key: key, Value: value}, call: call, readBack: new(k.get(key))}
+}
+
+func (k *keys) get(key string) operation {
+	call := func(c Call) (any, error) { return k.Get(c, key) }
+	return operation{object: k, function: getFunction, input: input{Key: key}, call: call}
+}
+
+func (k *keys) delete(key string) operation {
+	call := withoutOutput(func(c Call) error { return k.Delete(c, key) })
+	return operation{object: k, function: deleteFunction, input: input{Key: key}, call: call, readBack: new(k.get(key))}
+}
+
+func (k *keys) cas(key, old, id string) operation {
+	value := key + "-" + id
+	call := func(c Call) (any, error) { return k.CompareAndSwap(c, key, old, value) }
+	return operation{object: k, function: casFunction, input: input{Key: key, Value: value, Old: old}, call: call}
+}
+
+func (k *keys) random(r *rand.Rand, id string) operation {
+	key := drawKey(r)
+	switch n := r.IntN(8); {
+	case n < 4:
+		return k.get(key)
+	case n == 7 && k.Delete != nil:
+		return k.delete(key)
+	case n >= 5 && k.CompareAndSwap != nil && k.seen[key] != "":
+		return k.cas(key, k.seen[key], id)
+	}
+	return k.put(key, id)
+}
+
+func (k *keys) write(r *rand.Rand, id string, isBulk bool) operation {
+	if isBulk {
+		return k.put(fmt.Sprint("b", r.IntN(bulkKeys)), id)
+	}
+	return k.put(drawKey(r), id)
+}
+
+func (k *keys) learn(op *history.Operation) {
+	in := inputOf(op)
+	value, isWritten := writtenBy(op)
+	switch {
+	case op.Status == history.OK && op.Function == getFunction.name:
+		k.seen[in.Key] = outputOf[string](op)
+	case op.Status == history.OK && isWritten:
+		k.seen[in.Key] = value
+	case op.Status != history.Fail:
+		k.seen[in.Key] += ""
+	}
+}
+
+// writtenBy returns the value that an operation writes if it takes effect. A delete writes "".
+func writtenBy(op *history.Operation) (value string, isWritten bool) {
+	hasLostSwap := op.Function == casFunction.name && op.Status == history.OK && !outputOf[bool](op)
+	return inputOf(op).Value, op.Function != getFunction.name && !hasLostSwap
+}
+
+func (k *keys) rehearse(r *rehearsal) error {
+	const key, otherKey = "k0", "k1"
+	put := k.put(key, r.nextID())
+	steps := []func() error{
+		func() error { return r.succeed(put) },
+		func() error { return r.succeed(k.put(otherKey, r.nextID())) },
+		func() error { return r.expectOutput(k.get(key), put.input.Value, "after a put") },
+		func() error { return r.expectOutput(k.get("k2"), "", "for a key without a value") },
+	}
+	if k.CompareAndSwap != nil {
+		swap := k.cas(key, put.input.Value, r.nextID())
+		steps = append(steps,
+			func() error {
+				return r.expectOutput(k.cas(key, key+"-c0-0", r.nextID()), false, "for a wrong old value")
+			},
+			func() error { return r.expectOutput(swap, true, "for the right old value") },
+			func() error { return r.expectOutput(k.get(key), swap.input.Value, "after a swap") },
+		)
+	}
+	if k.Delete != nil {
+		steps = append(steps,
+			func() error { return r.succeed(k.delete(key)) },
+			func() error { return r.expectOutput(k.get(key), "", "after a delete") },
+			func() error { return r.succeed(k.delete(key)) },
+		)
+	}
+	return inTurn(steps...)
+}
+
+// inTurn calls functions up to the first error.
+func inTurn(steps ...func() error) error {
+	for _, step := range steps {
+		if err := step(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (k *keys) readAll(call func(operation) result) (any, error) {
+	var names []string
+	k.cluster.simulator(func() { names = slices.Sorted(maps.Keys(k.seen)) })
+	if len(names) == 0 {
+		names = []string{"k0"} // the server must still respond
+	}
+	values := map[string]string{}
+	for _, key := range names {
+		got := call(k.get(key))
+		if got.err != nil {
+			return nil, got.err
+		}
+		if value := outputOf[string](got.Operation); value != "" {
+			values[key] = value
+		}
+	}
+	return values, nil
+}
+
+func (k *keys) finish(call func(operation) result, id string) error { return call(k.put("k0", id)).err }
+
+// keyValue is a value under a key.
+type keyValue struct{ key, value string }
+
+func (kv keyValue) String() string { return kv.key + " = " + kv.value }
+
+func (k *keys) checkWritten(ops operations) error {
+	wrote := func(op *history.Operation) (any, bool) {
+		value, isWritten := writtenBy(op)
+		return keyValue{inputOf(op).Key, value}, isWritten && value != ""
+	}
+	saw := func(op *history.Operation) []any {
+		if value := outputOf[string](op); value != "" {
+			return []any{keyValue{inputOf(op).Key, value}}
+		}
+		return nil
+	}
+	return onlyWritten(ops, wrote, saw)
+}
+
+// onlyWritten checks that reads see only items whose write may have taken effect. It does not look for lost items.
+func onlyWritten(ops operations, wrote func(*history.Operation) (any, bool), saw func(*history.Operation) []any) error {
+	mayExist := map[any]bool{}
+	for op := range ops {
+		if item, ok := wrote(op); ok {
+			mayExist[item] = op.Status != history.Fail
+		}
+	}
+	return check.Durability{Wrote: wrote, Saw: saw, Kept: func(item any) bool { return mayExist[item] }}.Check(ops)
+}
+
+// checkLasting demands that each confirmed write is the final value, or may have been overwritten by the final value.
+func (k *keys) checkLasting(ops operations, end ending) error {
+	byKey := map[string][]*history.Operation{}
+	for op := range ops {
+		byKey[inputOf(op).Key] = append(byKey[inputOf(op).Key], op)
+	}
+	for _, key := range slices.Sorted(maps.Keys(byKey)) {
+		all := byKey[key]
+		i := slices.IndexFunc(all, end.isFinal)
+		if i < 0 { // no write can have taken effect
+			continue
+		}
+		final := all[i]
+		durability := check.Durability{
+			Wrote: func(op *history.Operation) (any, bool) {
+				_, isWritten := writtenBy(op)
+				return keyWrite{op}, isWritten && op.Status == history.OK
+			},
+			Kept:   func(item any) bool { return mayGiveWay(item.(keyWrite).op, outputOf[string](final), all) },
+			Excuse: end.excuse,
+		}
+		if err := durability.Check(slices.Values(all)); err != nil {
+			return fmt.Errorf("%w\nthe final read is %v", err, final)
+		}
+	}
+	return nil
+}
+
+// keyWrite stands for a put, a swap or a delete.
+type keyWrite struct{ op *history.Operation }
+
+func (w keyWrite) String() string { return cmp.Or(inputOf(w.op).Value, "a delete") }
+
+// mayGiveWay reports whether a key can end with a value after a confirmed write. Some write of that value must not
+// be known to come before the confirmed write. ops are all operations on the key.
+func mayGiveWay(write *history.Operation, final string, ops []*history.Operation) bool {
+	comesBefore := func(op *history.Operation) bool {
+		return op.Status == history.OK && inputOf(op).Node == inputOf(write).Node && op.Return.Event < write.Invoke.Event
+	}
+	hasServedFinal := func(op *history.Operation) bool {
+		return op.Function == getFunction.name && comesBefore(op) && outputOf[string](op) == final
+	}
+	if final != "" && slices.ContainsFunc(ops, hasServedFinal) {
+		return false
+	}
+	return slices.ContainsFunc(ops, func(op *history.Operation) bool {
+		value, isWritten := writtenBy(op)
+		return isWritten && value == final && op.Status != history.Fail && !comesBefore(op)
+	})
+}
+
+func (k *keys) checkOrder(ops operations, linearize linearizer) error {
+	return linearize(linear.Register(func(op *history.Operation) linear.Call {
+		switch in := inputOf(op); op.Function {
+		case getFunction.name:
+			return linear.Read(in.Key, orNil(outputOf[string](op)))
+		case casFunction.name:
+			return linear.CompareAndSwap(in.Key, in.Old, in.Value, outputOf[bool](op))
+		default:
+			return linear.Write(in.Key, orNil(in.Value))
+		}
+	}), ops)
+}

@@ -1,0 +1,135 @@
+package workload
+
+import (
+	"cmp"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+
+	"github.com/hmdsefi/faultline/check"
+	"github.com/hmdsefi/faultline/check/linear"
+	"github.com/hmdsefi/faultline/history"
+)
+
+// Log is an append-only list that is empty at first. Entries consist of letters, digits and hyphens, and no entry is
+// appended twice. So a log shows a write that has taken effect twice, which [Keys] cannot always show.
+type Log struct {
+	// Append adds an entry at the end. Required.
+	Append func(c Call, entry string) error
+	// Read returns all entries in their order. Required.
+	Read func(c Call) (entries []string, err error)
+
+	mistake error // in the arguments of [HTTP.Log]
+}
+
+var (
+	appendFunction = function{name: "append", field: "Log.Append", isWrite: true}
+	readFunction   = function{name: "read", field: "Log.Read"}
+)
+
+const entryPrefix = "entry"
+
+func (l Log) addTo(c *cluster) error {
+	if err := cmp.Or(l.mistake, required(appendFunction, readFunction, l.Append != nil, l.Read != nil)); err != nil {
+		return err
+	}
+	return c.addObject(&log{l}, "Log", appendFunction)
+}
+
+type log struct{ Log }
+
+// entries is the output of a read.
+type entries []string
+
+// String shows only the end of a long log.
+func (e entries) String() string {
+	const shown = 4
+	if len(e) <= shown {
+		return fmt.Sprint([]string(e))
+	}
+	return fmt.Sprintf("%d entries that end with %v", len(e), []string(e[len(e)-shown:]))
+}
+
+func (l *log) append(id string) operation {
+	entry := entryPrefix + "-" + id
+	call := withoutOutput(func(c Call) error { return l.Append(c, entry) })
+	return operation{object: l, function: appendFunction, input: input{Value: entry}, call: call, readBack: new(l.read())}
+}
+
+func (l *log) read() operation {
+	return operation{object: l, function: readFunction, call: func(c Call) (any, error) {
+		all, err := l.Read(c)
+		return append(entries{}, all...), err // the history keeps it
+	}}
+}
+
+func (l *log) random(r *rand.Rand, id string) operation {
+	if r.IntN(2) == 0 {
+		return l.read()
+	}
+	return l.append(id)
+}
+
+func (l *log) write(_ *rand.Rand, id string, _ bool) operation { return l.append(id) }
+
+func (l *log) learn(*history.Operation) {}
+
+func (l *log) rehearse(r *rehearsal) error {
+	first, second := l.append(r.nextID()), l.append(r.nextID())
+	hasBoth := func(got *history.Operation) bool {
+		all := outputOf[entries](got)
+		return slices.Contains(all, first.input.Value) && slices.Contains(all, second.input.Value)
+	}
+	return inTurn(
+		func() error { return r.succeed(first) },
+		func() error { return r.succeed(second) },
+		func() error {
+			return r.expect(l.read(), fmt.Sprintf("%q and %q after both were appended", first.input.Value, second.input.Value), hasBoth)
+		},
+	)
+}
+
+func (l *log) readAll(call func(operation) result) (any, error) {
+	got := call(l.read())
+	return got.Output, got.err
+}
+
+func (l *log) finish(call func(operation) result, id string) error { return call(l.append(id)).err }
+
+// contents returns the checker for the reads that isChecked selects. It ignores the order of the entries.
+func contents(isChecked func(*history.Operation) bool) check.Set {
+	return check.Set{
+		Add: func(op *history.Operation) (any, bool) { return inputOf(op).Value, !isRead(op) },
+		Read: func(op *history.Operation) (all []any, ok bool) {
+			if !isChecked(op) {
+				return nil, false
+			}
+			for _, entry := range outputOf[entries](op) {
+				all = append(all, entry)
+			}
+			return all, true
+		},
+	}
+}
+
+func (l *log) checkWritten(ops operations) error {
+	return contents(isRead).Check(fromTheStart(ops, isRead))
+}
+
+func (l *log) checkLasting(ops operations, end ending) error {
+	checker := contents(end.isFinal)
+	checker.Excuse = end.excuse
+	return checker.Check(ops)
+}
+
+func (l *log) checkOrder(ops operations, linearize linearizer) error {
+	if err := contents(isRead).Check(ops); err != nil { // it is much faster than a search that finds no order
+		return err
+	}
+	return linearize(linear.Log(func(op *history.Operation) linear.Call {
+		if isRead(op) {
+			return linear.List("", outputOf[entries](op))
+		}
+		return linear.Append("", inputOf(op).Value, linear.Whatever)
+	}), ops)
+}

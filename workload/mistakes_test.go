@@ -1,0 +1,141 @@
+package workload_test
+
+import (
+	"errors"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hmdsefi/faultline/faultline"
+	"github.com/hmdsefi/faultline/workload"
+)
+
+// wantSetupError demands that a setup is refused with an error that has some texts.
+func wantSetupError(t *testing.T, opt faultline.Options, setup func(*faultline.World), texts ...string) {
+	t.Helper()
+	_, err := faultline.Once(opt, 1, setup)
+	for _, text := range texts {
+		if err == nil || !strings.Contains(err.Error(), text) {
+			t.Errorf("the error is %v\nwant one with %q", err, text)
+		}
+	}
+}
+
+func TestWrongArguments(t *testing.T) {
+	api := workload.HTTP{}
+	keys := api.Keys("PUT /{key}", "GET /{key}")
+	lease := api.Lock("POST /", "DELETE /", "GET /")
+	lease.Lease = time.Second
+	for want, c := range map[string]struct {
+		opt       workload.Options
+		workloads []workload.Workload
+	}{
+		"nothing is written":                      {},
+		"workload number 2 is nil":                {workloads: []workload.Workload{keys, nil}},
+		"Keys is passed twice":                    {workloads: []workload.Workload{keys, keys}},
+		"Keys.Get is nil":                         {workloads: []workload.Workload{workload.Keys{Put: keys.Put}}},
+		"Admin.Name is empty":                     {workloads: []workload.Workload{keys, workload.Admin{}}},
+		`Admin.Do of "compact" is nil`:            {workloads: []workload.Workload{keys, workload.Admin{Name: "compact"}}},
+		"Lock.Holder cannot be checked":           {workloads: []workload.Workload{lease}},
+		"a lock cannot have the level Eventual":   {opt: eventual, workloads: []workload.Workload{lease}},
+		"Options.Level is 7":                      {opt: workload.Options{Level: 7}},
+		"drop Persistence for a store in memory":  {opt: workload.Options{Without: workload.Durability}},
+		"each must be from 0 to 24h":              {opt: workload.Options{Timeout: -1}},
+		"Options.Servers[0] is no node":           {opt: workload.Options{Servers: []*faultline.Node{nil}}},
+		`"/kv/{key}" is no request`:               {workloads: []workload.Workload{api.Keys("/kv/{key}", "GET /")}},
+		`the request "PUT /kv" lacks {key}`:       {workloads: []workload.Workload{api.Keys("PUT /kv", "GET /")}},
+		"unknown placeholder {id}; it can have {": {workloads: []workload.Workload{api.Keys("PUT /{key}", "GET /{id}")}},
+		`the request "POST /log x" lacks {value}`: {workloads: []workload.Workload{api.Log("POST /log x", "GET /log")}},
+		"HTTP.Refusals is [200]":                  {workloads: []workload.Workload{workload.HTTP{Refusals: []int{200}}.Counter("POST /", "GET /")}},
+		"HTTP cannot reach callback nodes":        {workloads: []workload.Workload{keys}},
+	} {
+		wantSetupError(t, faultline.Options{}, func(w *faultline.World) {
+			newStore(w, design{})
+			workload.Add(w, c.opt, c.workloads...)
+		}, want)
+	}
+	add := func(w *faultline.World) { workload.Add(w, workload.Options{}, newStore(w, design{}).keys()) }
+	wantSetupError(t, faultline.Options{}, func(w *faultline.World) { workload.Add(w, workload.Options{}, keys) }, "there are no servers")
+	wantSetupError(t, faultline.Options{QuietFor: -1}, add, "QuietFor says that there is none")
+	wantSetupError(t, faultline.Options{}, func(w *faultline.World) {
+		add(w)
+		workload.Add(w, workload.Options{}, keys)
+	}, "is called twice")
+}
+
+func TestWrongFunctionsStopTheTest(t *testing.T) {
+	errWrong := errors.New("no such method")
+	for want, wrong := range map[string]func(*store) workload.Workload{
+		"Keys.Put fails at every server": func(s *store) workload.Workload {
+			k := s.keys()
+			k.Put = func(workload.Call, string, string) error { return errWrong }
+			return k
+		},
+		`Keys.Get does not return "k0-c0-1" after a put`: func(s *store) workload.Workload {
+			k := s.keys()
+			k.Get = func(c workload.Call, key string) (string, error) { return s.keys().Get(c, "/"+key) }
+			return k
+		},
+		`Keys.Get does not return "" after a delete`: func(s *store) workload.Workload {
+			k := s.keys()
+			k.Delete = func(workload.Call, string) error { return nil }
+			return k
+		},
+		"Keys.CompareAndSwap does not return false for a wrong old value": func(s *store) workload.Workload {
+			k := s.keys()
+			k.CompareAndSwap = func(c workload.Call, key, _, value string) (bool, error) { return true, k.Put(c, key, value) }
+			return k
+		},
+		"Counter.Get does not return 2 after two increments": func(s *store) workload.Workload {
+			return workload.Counter{Increment: s.counter().Increment, Get: func(workload.Call) (int64, error) { return 0, nil }}
+		},
+		"only 2 of 20 calls of Counter.Increment succeed": func(s *store) workload.Workload {
+			calls := 0
+			return workload.Counter{Get: s.counter().Get, Increment: func(c workload.Call) error {
+				if calls++; calls%10 != 0 {
+					return workload.Refused(errWrong)
+				}
+				return s.counter().Increment(c)
+			}}
+		},
+		"Log.Read does not return": func(s *store) workload.Workload {
+			return workload.Log{Append: s.queue().Put, Read: s.log().Read}
+		},
+		"Queue.Take does not return": func(s *store) workload.Workload {
+			return workload.Queue{Put: s.log().Append, Take: s.queue().Take}
+		},
+		"Lock.Acquire fails at every server": func(s *store) workload.Workload {
+			return workload.Lock{Acquire: s.lock().Acquire, Release: s.writer("compact")}
+		},
+	} {
+		wantSetupError(t, faultline.Options{}, func(w *faultline.World) {
+			workload.Add(w, workload.Options{}, wrong(newStore(w, design{})))
+		}, "in the first run, which has no faults", want, "at n1")
+	}
+	wantSetupError(t, faultline.Options{}, func(w *faultline.World) {
+		admin := workload.Admin{Name: "compact", Do: func(workload.Call, string) error { return errWrong }}
+		workload.Add(w, workload.Options{}, newStore(w, design{}).keys(), admin)
+	}, `Admin.Do of "compact" fails for every target`, errWrong.Error())
+	wantSetupError(t, faultline.Options{}, func(w *faultline.World) {
+		state := func(c workload.Call) (string, error) { return c.Node, nil }
+		workload.Add(w, workload.Options{State: state}, newStore(w, design{}).keys())
+	}, "Options.State does not return the same for all servers")
+}
+
+func TestCallThatNeverReturnsIsNoPass(t *testing.T) {
+	out, err := faultline.Once(faultline.Options{}, 1, func(w *faultline.World) {
+		counter := newStore(w, design{}).counter()
+		get := counter.Get
+		counter.Get = func(c workload.Call) (int64, error) {
+			if quiet, _ := w.QuietAt(); w.Sim().Now().Sub(0) > quiet {
+				c.Client.Sleep(time.Hour)
+			}
+			return get(c)
+		}
+		workload.Add(w, workload.Options{}, counter)
+		w.Faults(nil)
+	})
+	if err != nil || out.Failure == nil || !strings.Contains(out.Failure.Message, "a call has not returned") {
+		t.Errorf("the run ends with %v, %v", out.Failure, err)
+	}
+}

@@ -1,0 +1,96 @@
+package workload
+
+import (
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/hmdsefi/faultline/faultline"
+)
+
+// Options says what the system promises. The zero value demands the most.
+type Options struct {
+	// Level says what reads may return.
+	Level Level
+	// Without drops promises that every level makes, such as Persistence|Progress.
+	Without Promise
+	// Servers are the nodes that clients call. Nil means all servers that the setup has added so far.
+	Servers []*faultline.Node
+
+	// State returns a digest of one server's own state, such as the index of its last applied entry. It may be nil. After
+	// the faults, all servers must return the same text. Set it if followers forward or refuse reads, because such reads
+	// hide a follower's damage. It must not change the state.
+	State func(c Call) (string, error)
+
+	// Takeover is how long the other servers need to replace a server that has fallen silent. The pace of the
+	// clients, the length of a run and the next two fields follow from it. 0 means that the first run measures it.
+	// Set it if the setup draws the system's timeouts from the seed.
+	Takeover time.Duration
+	// Timeout is how long a client waits for a response. 0 means two takeovers, and at least two seconds.
+	Timeout time.Duration
+	// Within is how soon a connected majority must confirm a write, and how soon the replicas must converge after
+	// the faults. 0 means 20 seconds and ten takeovers. That default also grows by the time that the faults have lasted,
+	// because an exponential backoff can wait that long.
+	Within time.Duration
+}
+
+// Level says what reads may return. At every level, a read returns only what a client has written.
+type Level uint8
+
+// The levels, from the strongest to the weakest.
+const (
+	// Linearizable demands that each operation takes effect at one moment between its call and its return.
+	Linearizable Level = iota
+	// StaleReads demands that of the writes. A read may return any earlier state.
+	StaleReads
+	// Eventual lets the writes of different servers take effect in any order. A confirmed write must still replace the
+	// values that its server had confirmed or returned before.
+	Eventual
+)
+
+// String returns the name of the constant.
+func (l Level) String() string {
+	if l > Eventual {
+		return fmt.Sprintf("Level(%d)", uint8(l))
+	}
+	return [...]string{"Linearizable", "StaleReads", "Eventual"}[l]
+}
+
+// Promise is a set of the promises that every level makes, see [Options.Without].
+type Promise uint8
+
+// The promises.
+const (
+	// Durability promises that confirmed writes last. Only the level [Eventual] can drop it.
+	Durability Promise = 1 << iota
+	// Persistence promises that they also last through the restart of servers. A store in memory must drop it. The order of
+	// operations is then checked up to the first crash, and only the writes after the last restart must last.
+	Persistence
+	// Convergence promises that all servers return the same once the faults are over and the clients are silent.
+	Convergence
+	// Progress promises that writes succeed while a majority of the servers is up and connected.
+	Progress
+
+	allPromises = Durability | Persistence | Convergence | Progress
+)
+
+func (o Options) promises(p Promise) bool { return o.Without&p == 0 }
+
+func (o Options) validate() error {
+	switch {
+	case o.Level > Eventual:
+		return fmt.Errorf("Options.Level is %d; use Linearizable, StaleReads or Eventual", o.Level)
+	case o.Without&^allPromises != 0:
+		return fmt.Errorf("Options.Without is %d; combine Durability, Persistence, Convergence and Progress", o.Without)
+	case !o.promises(Durability) && o.Level != Eventual:
+		return fmt.Errorf("Options.Without drops Durability, but the level %v lets no confirmed write get lost; "+
+			"drop Persistence for a store in memory, or use the level Eventual", o.Level)
+	case !o.promises(Convergence) && o.State != nil:
+		return errors.New("Options.Without drops Convergence, so Options.State would never be compared; remove one of them")
+	case min(o.Takeover, o.Timeout, o.Within) < 0, max(o.Takeover, o.Timeout, o.Within) > longestOption:
+		return fmt.Errorf("Options.Takeover, Timeout and Within are %v, %v and %v; each must be from 0 to %v", o.Takeover, o.Timeout, o.Within, longestOption)
+	}
+	return nil
+}
+
+const longestOption = 24 * time.Hour

@@ -1,0 +1,229 @@
+package workload
+
+import (
+	"math/bits"
+	"slices"
+	"time"
+
+	"github.com/hmdsefi/faultline/history"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// outages watches the faults, and decides when clients provoke the system. It divides a run into periods in which the
+// same servers are up and the same links between them are open. Each period draws its own load, because a load that
+// shows one bug often hides another.
+type outages struct {
+	*cluster
+	draws kernel.Stream
+
+	lookedAt     time.Duration
+	faultChanges uint64
+	firstFault   time.Duration // 0 before it
+	stirredAt    time.Duration // the last change of any fault, or the last takeover
+
+	// These fields describe the current period.
+	period     uint64
+	began      time.Duration
+	shape      []bool // for each pair of servers, whether the first is up and reaches the second
+	away       []bool // for each server, whether it is out of touch with a majority
+	hasWritten bool   // a write has begun in the period, and has succeeded
+	backlog    int    // writes that follow that write
+	isSilent   bool   // clients do nothing more after the backlog
+
+	refuses []bool        // for each server, whether it has refused its last write, as a follower does
+	burstAt time.Duration // when the last bursts have begun
+	bursts  []int         // for each server, the writes that its burst client owes
+	probes  []int         // for each server, the rounds that its probing client owes
+
+	missed     []int // for each server, the writes that were confirmed since it went away
+	mostMissed int
+
+	firstCrash, lastRestart *history.Point // nil if no server has crashed, or restarted
+}
+
+const (
+	largestBurst   = 128 // writes at once, for one side of a partition
+	largestBacklog = 256 // writes that the others get while a server is away
+)
+
+func watchOutages(c *cluster) *outages {
+	n := len(c.servers)
+	o := &outages{cluster: c, draws: c.parts.Sim.Stream("workload"), lookedAt: -1}
+	o.away, o.refuses = make([]bool, n), make([]bool, n)
+	o.bursts, o.probes, o.missed = make([]int, n), make([]int, n), make([]int, n)
+	for _, server := range c.servers {
+		server.Watch(o)
+	}
+	return o
+}
+
+// NodeChanged implements [kernel.Lifecycle].
+func (o *outages) NodeChanged(n *kernel.Node, change kernel.Change) {
+	at := &history.Point{Time: o.now(), Event: o.parts.Sim.Event()}
+	switch {
+	case change == kernel.Resumed: // it finds the messages that have waited
+		o.traffic.wake(n)
+	case len(o.records) == 0: // nothing can be lost yet
+	case change == kernel.Started && n.Boot() > 1:
+		o.lastRestart = at
+	case (change == kernel.Killed || change == kernel.PowerLost) && o.firstCrash == nil:
+		o.firstCrash = at
+	}
+}
+
+// look finds out what has changed since the last tick.
+func (o *outages) look() {
+	now := o.now()
+	if now == o.lookedAt {
+		return
+	}
+	isFirst, changes := o.lookedAt < 0, o.parts.Machines.Injector.Changes()
+	if isFirst || changes != o.faultChanges {
+		o.stirredAt = now
+	}
+	if o.firstFault == 0 && changes != 0 && (!isFirst && changes != o.faultChanges || len(o.world.Active()) > 0) {
+		o.firstFault = now
+	}
+	o.lookedAt, o.faultChanges = now, changes
+	if shape := o.currentShape(); !slices.Equal(shape, o.shape) {
+		o.shape = shape
+		o.beginPeriod(isFirst)
+	}
+}
+
+func (o *outages) currentShape() []bool {
+	shape := make([]bool, 0, len(o.servers)*len(o.servers))
+	for _, from := range o.servers {
+		for _, to := range o.servers {
+			shape = append(shape, from.State() == kernel.Up && (from == to || o.parts.Machines.Net.Open(from.Name(), to.Name())))
+		}
+	}
+	return shape
+}
+
+// isAway reports whether a server cannot exchange messages with a majority.
+func (o *outages) isAway(server int) bool {
+	n, reached := len(o.servers), 0
+	for other := range n {
+		if o.shape[server*n+other] && o.shape[other*n+server] {
+			reached++
+		}
+	}
+	return reached <= n/2
+}
+
+// beginPeriod draws the load of a new period.
+func (o *outages) beginPeriod(isFirst bool) {
+	now := o.now()
+	o.period++
+	o.began, o.stirredAt, o.hasWritten, o.backlog = now, now, false, 0
+	for server := range o.servers {
+		if o.away[server] = o.isAway(server); !o.away[server] {
+			o.missed[server] = 0
+		}
+	}
+	draws := kernel.Seq{Stream: o.parts.Sim.Again(o.draws), N: o.period << 16}
+	o.isSilent = !isFirst && draws.Below(3) == 0
+	if !slices.Contains(o.shape, false) {
+		o.probeAll() // after a crash of all servers, the election comes now
+		return
+	}
+	if isFlapping := o.burstAt > 0 && now < o.burstAt+o.times.takeover; isFlapping {
+		return
+	}
+	o.probeAll()
+	o.burstAt, o.backlog = now, drawSize(&draws, largestBacklog)
+	hasSentToMajority := false
+	for server, node := range o.servers {
+		if node.Alive() && !o.refuses[server] && (o.away[server] || !hasSentToMajority) {
+			o.bursts[server] = drawSize(&draws, largestBurst)
+			hasSentToMajority = hasSentToMajority || !o.away[server]
+		}
+	}
+}
+
+// probeAll gives each probing client a round.
+func (o *outages) probeAll() {
+	for server := range o.probes {
+		o.probes[server] = 1
+	}
+}
+
+// drawSize returns 0 half of the time. Otherwise each order of magnitude up to most is as likely as the others, because
+// the thresholds of the system are not known.
+func drawSize(draws *kernel.Seq, most int64) int {
+	if draws.Below(2) == 0 {
+		return 0
+	}
+	most >>= draws.Below(uint64(bits.Len64(uint64(most)) - 2))
+	return int(draws.Between(most/2+1, most))
+}
+
+// noteWrite takes a write that has ended. The first confirmed write of a period shows that the others have taken over.
+// o is nil in the rehearsal.
+func (o *outages) noteWrite(op *history.Operation) {
+	if o == nil || o.now() >= o.quiet() {
+		return
+	}
+	at := slices.Index(o.names, inputOf(op).Node)
+	if at < 0 { // a redirect has named another host
+		at = max(slices.Index(o.refuses, false), 0)
+	}
+	if op.Function != acquireFunction.name { // a lock that is held is refused too
+		o.refuses[at] = op.Status == history.Fail
+	}
+	if op.Status != history.OK {
+		return
+	}
+	for server, isAway := range o.away {
+		if isAway && server != at {
+			o.missed[server]++
+			o.mostMissed = max(o.mostMissed, o.missed[server])
+		}
+	}
+	if o.hasWritten || op.Invoke.Time < o.began {
+		return
+	}
+	o.hasWritten, o.stirredAt = true, o.now()
+	o.bursts[at] += o.backlog
+	o.probeAll()
+}
+
+// backoff returns how long a backoff can have grown until a moment, if the test has not set its own bound.
+func (o *outages) backoff(until time.Duration) time.Duration {
+	if o.firstFault == 0 || o.opt.Within > 0 {
+		return 0
+	}
+	return max(until-o.firstFault, 0)
+}
+
+// pace says at which ticks a client works.
+type pace struct {
+	*outages
+	ticks kernel.Stream
+}
+
+func (o *outages) newPace(name string) pace { return pace{o, o.draws.Derive(name)} }
+
+// fullSpeed is the mean number of ticks between two rounds, right after a change.
+const fullSpeed = 2
+
+// rounds returns 1 if the client begins a round at this tick, and 0 otherwise. Clients slow down while nothing changes,
+// so an outage of minutes costs few more operations than a short one.
+func (p pace) rounds() int {
+	if p.isSilent && p.hasWritten {
+		return 0
+	}
+	return p.oneIn(max(fullSpeed, p.ticksSinceChange()/8))
+}
+
+func (p pace) roundsAtFullSpeed() int { return p.oneIn(fullSpeed) }
+
+func (p pace) ticksSinceChange() int64 { return int64((p.now() - p.stirredAt) / p.times.tick) }
+
+func (p pace) oneIn(ticks int64) int {
+	if p.parts.Sim.Again(p.ticks).Below(uint64(p.now()/p.times.tick), uint64(ticks)) == 0 {
+		return 1
+	}
+	return 0
+}

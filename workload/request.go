@@ -1,0 +1,168 @@
+package workload
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+
+	"github.com/hmdsefi/faultline/human"
+)
+
+// request is a request of [HTTP] whose placeholders are not filled in yet.
+type request struct {
+	HTTP
+	method, path, body string
+	isRead             bool
+}
+
+// webClient has the connections of one client.
+type webClient struct {
+	reusing http.Transport
+
+	mu           sync.Mutex
+	lastExchange *exchange // only the rehearsal reads it
+}
+
+// exchange is a request with its response.
+type exchange struct {
+	method, url, requestBody string
+
+	status int // 0 without a response
+	body   string
+	err    error // why there is no response, or the refusal that the status stands for
+}
+
+var errCallbacks = errors.New("HTTP cannot reach callback nodes; write functions that use Call.Client")
+
+// send fills in the placeholders, and sends the request. values has each name before its value.
+func (r request) send(c Call, values ...string) *exchange {
+	for i := 0; i < len(values); i += 2 {
+		name := "{" + values[i] + "}"
+		r.path, r.body = strings.ReplaceAll(r.path, name, values[i+1]), strings.ReplaceAll(r.body, name, values[i+1])
+	}
+	x := &exchange{method: r.method, url: "http://" + net.JoinHostPort(c.Node, strconv.Itoa(cmp.Or(r.Port, 80))) + r.path, requestBody: r.body}
+	if c.web == nil || c.Client.Proc != nil {
+		x.err = Refused(errCallbacks)
+		return x
+	}
+	x.err = r.roundTrip(c, x)
+	c.web.mu.Lock()
+	defer c.web.mu.Unlock()
+	c.web.lastExchange = x
+	return x
+}
+
+func (r request) roundTrip(c Call, x *exchange) error {
+	req, err := http.NewRequestWithContext(c, r.method, x.url, strings.NewReader(r.body))
+	if err != nil {
+		return Refused(err)
+	}
+	if strings.HasPrefix(r.body, "{") && json.Valid([]byte(r.body)) {
+		req.Header.Set("Content-Type", "application/json")
+	}
+	for name, values := range r.Header {
+		req.Header[http.CanonicalHeaderKey(name)] = values
+	}
+	transport := &c.web.reusing
+	if !r.isRead && isRepeatable(req) { // net/http would send it again if an old connection broke
+		transport = &http.Transport{DisableKeepAlives: true}
+	}
+	resp, err := transport.RoundTrip(req)
+	if isDialError(err) {
+		return Refused(err)
+	} else if err != nil {
+		return err
+	}
+	body, err := io.ReadAll(resp.Body)
+	if err = errors.Join(err, resp.Body.Close()); err != nil {
+		return err
+	}
+	x.status, x.body = resp.StatusCode, string(body)
+	return r.refusalOf(resp, x)
+}
+
+// isRepeatable reports whether net/http takes a request for idempotent.
+func isRepeatable(req *http.Request) bool {
+	isSafe := slices.Contains([]string{http.MethodGet, http.MethodHead, http.MethodOptions, http.MethodTrace}, req.Method)
+	return isSafe || req.Header["Idempotency-Key"] != nil || req.Header["X-Idempotency-Key"] != nil
+}
+
+// refusalOf returns nil unless the status of a response is a redirect or a refusal.
+func (r request) refusalOf(resp *http.Response, x *exchange) error {
+	switch resp.StatusCode {
+	case http.StatusMovedPermanently, http.StatusTemporaryRedirect, http.StatusPermanentRedirect:
+		if to, err := resp.Location(); err == nil && to.Host != resp.Request.URL.Host {
+			return Redirect(to.Hostname())
+		}
+		return Refused(errors.New(x.response()))
+	}
+	if slices.Contains(r.Refusals, resp.StatusCode) {
+		return Refused(errors.New(x.response()))
+	}
+	return nil
+}
+
+func (x *exchange) isSuccess() bool { return x.err == nil && x.status >= 200 && x.status < 300 }
+
+// failure returns nil for a success, and for the other statuses that the caller understands.
+func (x *exchange) failure(understood ...int) error {
+	if x.err != nil || x.isSuccess() || slices.Contains(understood, x.status) {
+		return x.err
+	}
+	return errors.New(x.response())
+}
+
+// values returns the workload's values in the response that begin with a prefix, in their order. The status 404 means that there are none.
+func (x *exchange) values(prefix string) (found []string, err error) {
+	if !x.isSuccess() {
+		return nil, x.failure(http.StatusNotFound)
+	}
+	prefix += "-c"
+	for _, rest := range strings.Split(x.body, prefix)[1:] {
+		end := strings.IndexFunc(rest, func(r rune) bool { return r != '-' && (r < '0' || r > '9') })
+		if end < 0 {
+			end = len(rest)
+		}
+		if id := strings.TrimRight(rest[:end], "-"); id != "" {
+			found = append(found, prefix+id)
+		}
+	}
+	return found, nil
+}
+
+// oneValue is like values for a response that has one value at most. It returns "" for none.
+func (x *exchange) oneValue(prefix string) (string, error) {
+	found, err := x.values(prefix)
+	switch found = slices.Compact(found); len(found) {
+	case 0:
+		return "", err
+	case 1:
+		return found[0], nil
+	}
+	return "", fmt.Errorf("the response has the values %s; replace the function with one that finds the current value", strings.Join(found, " and "))
+}
+
+// longestBody is how much of a body a message shows.
+const longestBody = 200
+
+func (x *exchange) request() string {
+	if x.requestBody == "" {
+		return x.method + " " + x.url
+	}
+	return fmt.Sprintf("%s %s %q", x.method, x.url, human.Shorten(x.requestBody, longestBody))
+}
+
+func (x *exchange) response() string {
+	if x.status == 0 {
+		return "none"
+	}
+	return fmt.Sprintf("%d %s %q", x.status, http.StatusText(x.status), human.Shorten(strings.TrimSpace(x.body), longestBody))
+}
