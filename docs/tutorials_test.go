@@ -70,16 +70,22 @@ func TestTutorials(t *testing.T) {
 	for _, tutorial := range []struct{ page, module string }{
 		{"get-started.md", "kv"},
 		{"agents.md", "kv"}, // continues get-started.md
+		{clusterTutorial, "store"},
 		{"find-a-race.md", "stock"},
 		{"test-a-service.md", "cards"},
 		{"ci.md", "cards"}, // builds on the two before it
 	} {
 		t.Run(tutorial.page, func(t *testing.T) {
+			if tutorial.page == clusterTutorial && os.Getenv("THOROUGH") == "" {
+				t.Skip("downloads hashicorp/raft, and shrinks for minutes; THOROUGH=1 runs it")
+			}
 			f.t, f.module = t, tutorial.module
 			f.follow(read(t, tutorial.page))
 		})
 	}
 }
+
+const clusterTutorial = "test-a-cluster.md"
 
 // getFromClone matches a passage that adds a module from a clone. scripts/release replaces it with go get.
 var getFromClone = regexp.MustCompile(`(?s)<!-- unreleased: get (\S+) -->.*?<!-- end -->`)

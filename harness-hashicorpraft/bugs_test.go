@@ -18,16 +18,19 @@ func TestFindsPlantedBugs(t *testing.T) {
 		check string
 	}{
 		{"NoSync", bugs{noSync: true}, agree}, // one seed in twenty; more often bbolt panics on its damaged file
-		{"LocalReads", bugs{localReads: true}, linearizable},
+		{"LocalReads", bugs{localReads: true}, "operations are linearizable"},
 		{"IgnoreOld", bugs{ignoreOld: true}, agree},
-		{"NewPort", bugs{newPort: true}, catchUp},
-		{"NoCluster", bugs{noCluster: true}, catchUp},
+		{"NewPort", bugs{newPort: true}, "the replicas converge"},
 		{"AnyTarget", bugs{anyTarget: true}, transferred},
 	} {
 		t.Run(p.name, func(t *testing.T) {
 			opt := options()
 			opt.Seeds = 1000 // the search ends at the first seed that finds the bug
 			faultline.ExpectFailure(t, opt, p.check, func(w *faultline.World) {
+				if p.check == transferred {
+					setupTransfers(w, p.bugs)
+					return
+				}
 				setup(w, draw(w), p.bugs)
 				w.Faults(Faults())
 			})

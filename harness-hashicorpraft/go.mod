@@ -10,7 +10,7 @@ require (
 	github.com/hmdsefi/faultline/check v0.1.0
 	github.com/hmdsefi/faultline/fault v0.1.0
 	github.com/hmdsefi/faultline/faultline v0.1.0
-	github.com/hmdsefi/faultline/history v0.1.0
+	github.com/hmdsefi/faultline/workload v0.1.0
 )
 
 require (
@@ -27,6 +27,7 @@ require (
 	github.com/hashicorp/go-msgpack/v2 v2.1.2 // indirect
 	github.com/hashicorp/golang-lru v0.5.4 // indirect
 	github.com/hmdsefi/faultline/artifact v0.1.0 // indirect
+	github.com/hmdsefi/faultline/history v0.1.0 // indirect
 	github.com/hmdsefi/faultline/human v0.1.0 // indirect
 	github.com/hmdsefi/faultline/internal v0.1.0 // indirect
 	github.com/hmdsefi/faultline/internal/runner v0.1.0 // indirect

@@ -2,6 +2,7 @@ package hashicorpraft
 
 import (
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -12,51 +13,75 @@ import (
 	"github.com/hmdsefi/faultline/faultline"
 )
 
+// TestKnownBugs searches the cluster without the workarounds that RAFT_EXPOSE lists, so it fails.
+func TestKnownBugs(t *testing.T) {
+	known := []knownBug{fastHeartbeats, stuckTransfer, snapshotLoop, compactedPeer, sealedLog}
+	var exposed []knownBug
+	for name := range strings.FieldsFuncSeq(os.Getenv("RAFT_EXPOSE"), func(r rune) bool { return r == ',' }) {
+		if exposed = append(exposed, knownBug(name)); !slices.Contains(known, knownBug(name)) {
+			t.Fatalf("RAFT_EXPOSE has %q; list some of %v, with commas between them", name, known)
+		}
+	}
+	if len(exposed) == 0 {
+		t.Skipf("fails on purpose; set RAFT_EXPOSE to some of %v", known)
+	}
+	opt := options()
+	opt.Seeds = 0
+	faultline.Run(t, opt, func(w *faultline.World) {
+		setup(w, draw(w), bugs{exposed: exposed})
+		w.Faults(Faults())
+	})
+}
+
 // TestLogStaysSealed kills a program that appends to a log of raft-wal, when the log is about to record that a
-// segment is full. After the restart, the log refuses every entry. The control kills at a write to a segment.
+// segment is full. After the restart, the log refuses every entry. One control kills at a write to a segment,
+// and the other control has the harness's workaround.
 func TestLogStaysSealed(t *testing.T) {
 	simulate(t)
-	for file, wantSealed := range map[string]bool{"wal-meta.db": true, "*.wal": false} {
-		watcher := &audit{}
-		out, err := faultline.Once(faultline.Options{Duration: 5 * time.Second}, 1, func(w *faultline.World) {
+	for _, c := range []struct {
+		file       string
+		exposed    []knownBug
+		wantSealed bool
+	}{
+		{"wal-meta.db", []knownBug{sealedLog}, true},
+		{"*.wal", []knownBug{sealedLog}, false},
+		{"wal-meta.db", nil, false},
+	} {
+		var appended uint64
+		out, err := faultline.Once(faultline.Options{Duration: 10 * time.Second}, 1, func(w *faultline.World) {
 			w.GoServer("n1", func(*faultline.Node) {
-				if err := appendForever(watcher); err != nil {
-					w.Fail("the log takes entries", "%v", err)
-				}
+				m := &member{settings: settings{WAL: true, SegmentSize: 4096}, bugs: bugs{exposed: c.exposed}}
+				w.Fail("the log takes entries", "%v", m.appendForever(&appended))
 			})
 			w.Script(fault.Fault{
 				Kind: fault.Kill, At: time.Second, For: 100 * time.Millisecond,
-				When: fault.Trigger{Op: "write", File: dir + "/" + file},
+				When: fault.Trigger{Op: "write", File: dir + "/wal/" + c.file},
 			})
 		})
 		if err != nil {
 			t.Fatal(err)
 		}
 		sealed := out.Failure != nil && strings.Contains(out.Failure.Message, wal.ErrSealed.Error())
-		if sealed != wantSealed || !sealed && out.Failure != nil {
-			t.Errorf("a kill at a write to %s gives the failure %v; want a sealed log: %v", file, out.Failure, wantSealed)
-		}
-		excused := false
-		if err := (knownBug{watcher}).CheckExcusing(nil, func(string) { excused = true }); err != nil || excused != wantSealed {
-			t.Errorf("after a kill at a write to %s, the run is excused: %v, with the error %v; want %v", file, excused, err, wantSealed)
+		if sealed != c.wantSealed || !sealed && (out.Failure != nil || appended < 50) {
+			t.Errorf("%+v: the failure is %v after %d entries", c, out.Failure, appended)
 		}
 	}
 }
 
-// appendForever opens a log, and appends ten entries a second. It returns the first error.
-func appendForever(watcher *audit) error {
-	if err := os.MkdirAll(dir, 0o750); err != nil {
-		return err
-	}
-	log, err := wal.Open(dir, wal.WithSegmentSize(4096))
+// appendForever opens the member's log, and appends ten entries a second. It returns the first error.
+func (m *member) appendForever(appended *uint64) error {
+	log, err := m.open()
 	if err != nil {
 		return err
 	}
 	index, err := log.LastIndex()
-	for err == nil {
+	if index < *appended {
+		return os.ErrNotExist
+	}
+	for ; err == nil; index++ {
+		*appended = index
 		time.Sleep(100 * time.Millisecond)
-		index++
-		err = watchedLog{log, watcher}.StoreLog(&raft.Log{Index: index, Data: make([]byte, 1000)})
+		err = log.StoreLog(&raft.Log{Index: index + 1, Data: make([]byte, 1000)})
 	}
 	return err
 }

@@ -6,6 +6,9 @@ import (
 	"fmt"
 	"hash/fnv"
 	"io"
+	"maps"
+	"net/http"
+	"sync"
 
 	"github.com/hashicorp/raft"
 	"github.com/hmdsefi/faultline/check/register"
@@ -16,7 +19,9 @@ type registers struct {
 	member string
 	bugs   bugs
 	audit  *audit
-	state  state
+
+	mu    sync.Mutex // guards state from the handlers that read it
+	state state
 }
 
 // state is what a snapshot holds.
@@ -32,6 +37,8 @@ func (r *registers) Apply(entry *raft.Log) any {
 	if err := json.Unmarshal(entry.Data, &c); err != nil {
 		panic(fmt.Sprintf("entry %d of the log is no command: %v", entry.Index, err))
 	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
 	old := r.state.Values[c.Key]
 	done := c.Do == "set" || c.Do == "cas" && old == c.Old
 	if r.bugs.ignoreOld && c.Do == "cas" && r.member == "n1" {
@@ -47,6 +54,21 @@ func (r *registers) Apply(entry *raft.Log) any {
 	return register.Answer{Value: r.state.Values[c.Key], Done: done}
 }
 
+// current returns a copy of the state.
+func (r *registers) current() state {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	s := r.state
+	s.Values = maps.Clone(s.Values)
+	return s
+}
+
+// serveState responds with how far this member has come. It does not use the log.
+func (r *registers) serveState(w http.ResponseWriter, _ *http.Request) {
+	s := r.current()
+	_, _ = fmt.Fprintf(w, "index %d with digest %x", s.Index, s.Digest)
+}
+
 // Snapshot implements [raft.FSM].
 func (r *registers) Snapshot() (raft.FSMSnapshot, error) {
 	data, err := json.Marshal(r.state)
@@ -60,6 +82,8 @@ func (r *registers) Restore(from io.ReadCloser) error {
 	if err = errors.Join(err, from.Close()); err != nil {
 		return err
 	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
 	r.state = restored
 	r.audit.restored()
 	r.audit.reached(r.member, r.state)

@@ -6,6 +6,7 @@ import (
 	"io"
 	"net/http"
 	"os"
+	"sync"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -17,6 +18,7 @@ import (
 
 const (
 	dir      = "/data/raft"
+	boltFile = dir + "/raft.db"
 	raftPort = ":7000"
 	enqueue  = 500 * time.Millisecond // how long a request waits for its turn
 )
@@ -28,7 +30,8 @@ type bugs struct {
 	ignoreOld  bool // replace values on n1 that the others keep
 	newPort    bool // listen at another port after a restart
 	anyTarget  bool // move the leadership to another member than was asked for
-	noCluster  bool // hang before the cluster is formed
+
+	exposed []knownBug // that the member does not work around
 }
 
 // member is the program of a server, as it would run in production.
@@ -39,6 +42,8 @@ type member struct {
 	audit    *audit
 	raft     *raft.Raft
 	machine  *registers
+
+	transfers sync.Map // has a transferAttempt for each transfer that has begun
 }
 
 // main opens what is on disk, joins the cluster, and serves clients until the process is killed.
@@ -59,23 +64,23 @@ func (m *member) main() {
 	}
 	tcp, err := raft.NewTCPTransport(m.name+port, nil, 3, time.Second, io.Discard)
 	check(err)
-	network := &transport{NetworkTransport: tcp}
+	network := &transport{NetworkTransport: tcp, bugs: m.bugs}
 	m.machine = &registers{member: m.name, bugs: m.bugs, audit: m.audit, state: state{Values: map[string]string{}}}
 	m.raft, err = raft.NewRaft(m.settings.config(m.name), m.machine, store, store, snapshots, network)
 	check(err)
+	network.raft.Store(m.raft)
 	var cluster raft.Configuration
 	for _, p := range peers {
 		cluster.Servers = append(cluster.Servers, raft.Server{ID: raft.ServerID(p), Address: raft.ServerAddress(p + raftPort)})
 	}
-	if m.bugs.noCluster {
-		select {}
-	}
 	if err := m.raft.BootstrapCluster(cluster).Error(); !errors.Is(err, raft.ErrCantBootstrap) { // else it has started before
 		check(err)
 	}
-	http.HandleFunc("POST /{$}", m.serve)
-	http.HandleFunc("POST /{what}/{member}", m.administer)
-	http.HandleFunc("POST /missed-votes", network.serveMissedVotes)
+	http.HandleFunc("/kv/{key}", m.serve)
+	http.HandleFunc("GET /state", m.machine.serveState)
+	for _, what := range []string{"promote", "demote", "remove", "transfer", "snapshot"} {
+		http.HandleFunc("POST /"+what+"/{member}", func(w http.ResponseWriter, r *http.Request) { m.administer(w, r, what) })
+	}
 	check(http.ListenAndServe(":80", nil))
 }
 
@@ -87,44 +92,58 @@ type logStore interface {
 
 func (m *member) open() (logStore, error) {
 	if !m.settings.WAL {
-		return boltdb.New(boltdb.Options{Path: dir + "/raft.db", NoSync: m.bugs.noSync})
+		return boltdb.New(boltdb.Options{Path: boltFile, NoSync: m.bugs.noSync})
 	}
 	if err := os.MkdirAll(dir+"/wal", 0o755); err != nil {
 		return nil, err
 	}
 	log, err := wal.Open(dir+"/wal", wal.WithSegmentSize(m.settings.SegmentSize), wal.WithLogger(hclog.NewNullLogger()))
-	return watchedLog{log, m.audit}, err
+	if err != nil || !m.bugs.avoids(sealedLog) {
+		return log, err
+	}
+	return replaceIfSealed(log)
 }
 
-// serve puts a command into the log, reads too, and answers with its result.
+// serve puts a command into the log, reads too, and responds with its result.
 func (m *member) serve(w http.ResponseWriter, r *http.Request) {
-	data, err := io.ReadAll(r.Body)
+	value, err := io.ReadAll(r.Body)
 	if err != nil {
-		http.Error(w, err.Error(), http.StatusBadRequest)
+		http.Error(w, err.Error(), statusUnchanged)
 		return
 	}
-	if c := (register.Command{}); m.bugs.localReads && json.Unmarshal(data, &c) == nil && c.Do == "get" {
-		_ = json.NewEncoder(w).Encode(register.Answer{Value: m.machine.state.Values[c.Key]})
+	c := register.Command{Do: "set", Key: r.PathValue("key"), Value: string(value), Old: r.URL.Query().Get("old")}
+	switch {
+	case r.Method == http.MethodGet && m.bugs.localReads:
+		_, _ = io.WriteString(w, m.machine.current().Values[c.Key])
 		return
+	case r.Method == http.MethodGet:
+		c.Do = "get"
+	case c.Old != "":
+		c.Do = "cas"
 	}
+	data, _ := json.Marshal(c) // it has only strings
 	applied := m.raft.Apply(data, enqueue)
 	if err := applied.Error(); err != nil {
-		m.refuse(w, err)
+		m.refuse(w, r, err)
 		return
 	}
-	_ = json.NewEncoder(w).Encode(applied.Response())
+	answer := applied.Response().(register.Answer)
+	if c.Do == "cas" && !answer.Done {
+		w.WriteHeader(http.StatusConflict)
+	}
+	_, _ = io.WriteString(w, answer.Value)
 }
 
-// refuse answers a request that has failed. The status 421 says that nothing was changed; the
-// body then names the leader, if another member may be it.
-func (m *member) refuse(w http.ResponseWriter, err error) {
-	switch {
-	case errors.Is(err, raft.ErrNotLeader), errors.Is(err, raft.ErrEnqueueTimeout):
-		_, leader := m.raft.LeaderWithID()
-		w.WriteHeader(http.StatusMisdirectedRequest)
-		_, _ = io.WriteString(w, string(leader))
-	case errors.Is(err, raft.ErrLeadershipTransferInProgress):
-		w.WriteHeader(http.StatusMisdirectedRequest)
+// statusUnchanged says that a request has changed nothing.
+const statusUnchanged = http.StatusMisdirectedRequest
+
+// refuse responds to a request that has failed. It redirects the client if another member leads.
+func (m *member) refuse(w http.ResponseWriter, r *http.Request, err error) {
+	switch _, leader := m.raft.LeaderWithID(); {
+	case errors.Is(err, raft.ErrNotLeader) && leader != "":
+		http.Redirect(w, r, "http://"+string(leader)+r.RequestURI, http.StatusTemporaryRedirect)
+	case errors.Is(err, raft.ErrNotLeader), errors.Is(err, raft.ErrEnqueueTimeout), errors.Is(err, raft.ErrLeadershipTransferInProgress):
+		http.Error(w, err.Error(), statusUnchanged)
 	default:
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 	}

@@ -3,81 +3,19 @@ package hashicorpraft
 import (
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/hashicorp/raft"
 )
 
-// settled is the time without faults after which a leadership transfer must do what it says.
-const settled = 5 * time.Second
-
-// operator is the program of a client that moves the leadership, and demotes or removes a
-// member for a time.
-type operator struct {
-	client
-
-	audit    *audit
-	settings settings
-}
-
-func (o *operator) main() {
-	quiet, _ := o.audit.QuietAt()
-	for range o.Operations() {
-		o.Sleep(time.Duration(300+o.Rand().IntN(1200)) * time.Millisecond)
-		if o.settings.Demoted > 0 && o.settings.Remove && time.Duration(o.Sim().Now()) >= quiet {
-			// A removed member cannot catch up. Adding it once is not enough: that can fail, or a
-			// delayed removal can undo it.
-			o.do("promote", peers[o.settings.Demoted-1])
-			continue
-		}
-		target := peers[o.Rand().IntN(len(peers))]
-		if o.settings.Demoted > 0 && (!o.settings.Transfers || o.Rand().IntN(2) != 0) {
-			change, member := "demote", peers[o.settings.Demoted-1]
-			if o.settings.Remove {
-				change = "remove"
-			}
-			o.do(change, member)
-			o.Sleep(time.Duration(o.Rand().IntN(3000)) * time.Millisecond)
-			o.do("promote", member)
-			continue
-		}
-		calm := time.Duration(o.Sim().Now()) > quiet+settled // faults can take the leadership away again
-		leader := o.do("transfer", target)
-		missedTarget := leader != "" && leader != target
-		if calm && missedTarget && !o.missedVotes(target) && !o.audit.sealedLog.Load() {
-			o.audit.Fail(transferred, "the transfer to %s has succeeded, and %s is the next leader", target, leader)
-		}
-	}
-}
-
-// missedVotes reports whether a member has lately failed to ask another one for its vote.
-func (o *operator) missedVotes(member string) bool {
-	body, err := o.post("/missed-votes", nil, member)
-	return err == nil && strings.TrimSpace(string(body)) == "true"
-}
-
-// do has the leader do something with a member. It returns who leads then, or "" after an error.
-func (o *operator) do(what, member string) (leader string) {
-	op := o.Invoke(what, member)
-	body, err := o.post("/"+what+"/"+member, nil, peers[0])
-	if err != nil {
-		op.Unknown(err.Error())
-		return ""
-	}
-	op.OK(string(body))
-	return string(body)
-}
-
-// administer serves the operator.
-func (m *member) administer(w http.ResponseWriter, r *http.Request) {
+// administer serves the operators.
+func (m *member) administer(w http.ResponseWriter, r *http.Request, what string) {
 	name := r.PathValue("member")
 	id, address := raft.ServerID(name), raft.ServerAddress(name+raftPort)
 	var err error
-	switch r.PathValue("what") {
+	switch what {
 	case "promote":
 		err = m.raft.AddVoter(id, address, 0, enqueue).Error()
 	case "demote":
@@ -86,17 +24,23 @@ func (m *member) administer(w http.ResponseWriter, r *http.Request) {
 		err = m.raft.RemoveServer(id, 0, enqueue).Error()
 	case "transfer":
 		err = m.transfer(id, address)
+	case "snapshot":
+		if err = m.raft.Snapshot().Error(); errors.Is(err, raft.ErrNothingNewToSnapshot) {
+			err = nil
+		}
 	}
 	if err != nil {
-		m.refuse(w, err)
-		return
+		m.refuse(w, r, err)
 	}
-	_, leader := m.raft.LeaderWithID()
-	_, _ = io.WriteString(w, string(leader))
 }
 
-// transfer moves the leadership to a member with a vote; raft would take another one otherwise. It
-// waits until this member knows the next leader.
+// transferAttempt is a transfer to one member in one term. A transfer that succeeds ends its term.
+type transferAttempt struct {
+	term   string
+	target raft.ServerID
+}
+
+// transfer moves the leadership to a member with a vote; raft would take another one otherwise.
 func (m *member) transfer(id raft.ServerID, address raft.ServerAddress) error {
 	if m.raft.State() != raft.Leader {
 		return raft.ErrNotLeader
@@ -109,17 +53,28 @@ func (m *member) transfer(id raft.ServerID, address raft.ServerAddress) error {
 	if !m.bugs.anyTarget {
 		done = func() raft.Future { return m.raft.LeadershipTransferToServer(id, address) }
 	}
+	attempt := transferAttempt{m.raft.Stats()["term"], id}
+	if _, isRepeated := m.transfers.LoadOrStore(attempt, true); isRepeated && m.bugs.avoids(stuckTransfer) {
+		return fmt.Errorf("a transfer to %s was already tried in this term", id)
+	}
 	if err := done().Error(); err != nil {
 		return err
 	}
+	if m.settings.ChecksTransfers {
+		m.checkNextLeader(id)
+	}
+	return nil
+}
+
+// checkNextLeader waits until this member knows its successor, which must be the target of its transfer.
+func (m *member) checkNextLeader(target raft.ServerID) {
 	for range 300 {
 		time.Sleep(10 * time.Millisecond)
 		if _, leader := m.raft.LeaderWithID(); leader != "" && string(leader) != m.name {
-			return nil
+			if leader != target {
+				m.audit.Fail(transferred, "the transfer to %s has succeeded, and %s is the next leader", target, leader)
+			}
+			return
 		}
 	}
-	if m.raft.State() != raft.Leader {
-		return errors.New("there is no new leader")
-	}
-	return nil
 }

@@ -23,15 +23,22 @@ type settings struct {
 	Remove            bool // the operator takes that vote by removing the member from the cluster
 
 	HeartbeatTimeout time.Duration // without a leader, before an election
+
+	// ChecksTransfers is never drawn. It is for runs without faults, which could take the leadership away from a transfer's target.
+	ChecksTransfers bool
 }
 
-// draw picks random settings that shrinking can reduce.
+// mostTrailingLogs is the largest value of settings.TrailingLogs.
+const mostTrailingLogs = 128
+
+// draw picks random settings that shrinking can reduce. A run has from a few writes to a few hundred, so the settings that count
+// entries get each order of magnitude equally often.
 func draw(w *faultline.World) settings {
 	return settings{
 		WAL:               w.Draw("raft-wal", 0, 1) == 1,
 		SegmentSize:       w.Draw("KiB in a segment", 4, 64) << 10,
-		SnapshotThreshold: w.Draw("snapshot threshold", 8, 200),
-		TrailingLogs:      w.Draw("trailing logs", 0, 100),
+		SnapshotThreshold: 1 << w.Draw("log2 of the snapshot threshold", 1, 8),
+		TrailingLogs:      mostTrailingLogs << w.Draw("bits in the number of trailing logs", 0, 8) >> 8,
 		MaxAppendEntries:  w.Draw("entries in a message", 1, 64),
 		BatchApply:        w.Draw("batches", 0, 1) == 1,
 		PreVote:           w.Draw("pre-vote", 0, 1) == 1,

@@ -4,7 +4,7 @@ package main
 var raftBugs = []bug{
 	{
 		Name: "raft-transfer-writes", What: "a leadership transfer fails while clients keep writing",
-		Harness: "harness-hashicorpraft", Test: "TestCluster", Failure: "a leadership transfer reaches its target",
+		Harness: "harness-hashicorpraft", Test: "TestTransfers", Failure: "a leadership transfer reaches its target",
 		Module: "github.com/hashicorp/raft", With: "v1.6.0", Without: "v1.6.1",
 	},
 }
