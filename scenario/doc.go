@@ -10,11 +10,9 @@
 //	})
 //
 // A step changes something, and a read shows the state. The search makes many runs with races and
-// faults. A pass means that each of those runs has kept three rules:
+// faults. Three rules judge each run, and docs/scenarios.md explains them:
 //
-//  1. Some serial run explains what the client saw: which steps succeeded, and what the reads show
-//     on each replica and after a restart. A failed step is optional in that run. This approximates
-//     linearizability, with the service as its own model, as in Line-Up.
+//  1. Some serial run explains what the client saw.
 //  2. Everything ends, and the service recovers without help.
 //  3. Requests leak no resources.
 //

@@ -66,7 +66,7 @@ func (r row) gateText() string {
 	return fmt.Sprint(r.gate)
 }
 
-const measurementsFile = "docs/measurements.md"
+const measurementsFile = "scripts/pairs/README.md"
 
 // update writes the value and the gate of each row into the last two cells of its line in a Markdown
 // table. The first cell of that line is the name of the row. Rows without a line are left out.
