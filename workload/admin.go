@@ -10,17 +10,18 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 )
 
-// Admin is an administrative operation, such as a snapshot, a compaction, a transfer of the leadership or the removal of a
-// member. An operator calls it beside the faults, and repeats it while a server is away. Its errors fail no run.
+// Admin is an administrative operation, such as a snapshot, a compaction, a leadership transfer or the removal of a
+// member. An operator calls it alongside the faults, and repeats it while a server is away. An error of Do fails no run.
 type Admin struct {
 	// Name is what the history calls the operation, such as "transfer". Required.
 	Name string
 	// Do asks c.Node to do it. target is any server, also a server that is away. If Do returns an error, the operator
 	// tries the other servers as c.Node. Required.
 	Do func(c Call, target string) error
-	// Undo reverses a change of the membership. It may be nil. The operator calls it a while after Do, until it succeeds,
+	// Undo reverses a membership change. It may be nil. The operator calls it a while after Do, until it succeeds,
 	// and again before the replicas are compared. It must also succeed if there is nothing to undo. Only one
-	// such change is made at a time, and progress is not checked meanwhile.
+	// such change is made at a time, and progress is not checked meanwhile. After a Do with an unknown outcome, progress is
+	// not checked until the faults end.
 	Undo func(c Call, target string) error
 }
 
@@ -41,7 +42,7 @@ func (a Admin) addTo(c *cluster) error {
 
 func (a Admin) do(target string) operation {
 	return operation{
-		function: function{name: a.Name, field: fmt.Sprintf("Admin.Do of %q", a.Name)},
+		function: function{name: a.Name, field: fmt.Sprintf("Admin.Do of %q", a.Name), changesMembers: a.Undo != nil},
 		input:    input{Value: target},
 		call:     withoutOutput(func(c Call) error { return a.Do(c, target) }),
 	}
@@ -106,7 +107,7 @@ func (c *caller) administer(round int, a Admin) {
 	if !c.beginChange(undo) {
 		return
 	}
-	c.callAny(round, c.watchingOutcome(a.do(target)))
+	c.callAny(round, a.do(target))
 	c.client.Sleep(max(min(lasts, c.quiet()-c.now()), 0))
 	for c.now() < c.quiet() {
 		if c.callAny(round, undo).Status == history.OK {
@@ -128,17 +129,4 @@ func (c *caller) beginChange(undo operation) (mayBegin bool) {
 		}
 	})
 	return mayBegin
-}
-
-// watchingOutcome returns a change that notes if it may take effect later.
-func (c *caller) watchingOutcome(change operation) operation {
-	call := change.call
-	change.call = func(at Call) (any, error) {
-		output, err := call(at)
-		if _, isRefused := errors.AsType[*refusal](err); err != nil && !isRefused {
-			c.simulator(func() { c.members.isUnsure = true })
-		}
-		return output, err
-	}
-	return change
 }

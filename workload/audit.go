@@ -17,6 +17,7 @@ import (
 type audit struct {
 	*caller
 	deadline time.Duration
+	undos    []operation // that have not succeeded yet
 	isDone   bool
 	verdict  verdict
 }
@@ -28,14 +29,16 @@ type reading struct {
 	ops   []*history.Operation
 }
 
+// finalReader is the name of the audit's client.
+const finalReader = "reader-final"
+
 func (c *cluster) addAudit() {
 	a := &audit{caller: &caller{cluster: c}}
-	c.addClient("reader-final", func(me *caller) {
+	c.addClient(finalReader, func(me *caller) {
 		c.simulator(func() { a.caller = me })
 		a.run()
 	})
-	// A function may ignore its timeout.
-	c.parts.IsBusy = func() bool { return !a.isDone && c.now() < c.quiet()+4*(c.times.timeout+a.bound()) }
+	c.parts.IsBusy = a.isAtWork
 	caughtUp := c.world.Reachable("a server has to catch up")
 	for _, name := range c.checks() {
 		c.parts.Checks.FinalAtAnyLength(name, func() error {
@@ -52,6 +55,12 @@ func (c *cluster) addAudit() {
 		c.remark(caughtUp)
 		return nil
 	})
+}
+
+// isAtWork reports whether the audit will still come to a verdict. A function may ignore its timeout, and never return.
+func (a *audit) isAtWork() bool {
+	isHung := a.waitingFor != nil && !a.waitingFor.Done() && a.now() > a.waitingFor.Invoke.Time+4*a.timeout
+	return !a.isDone && !isHung && a.client != nil && a.client.Node().Alive()
 }
 
 // bound returns how long the system may take to recover.
@@ -86,8 +95,12 @@ func (a *audit) repeat(try func() bool) {
 
 // settle reads the servers until the verdict cannot change any more.
 func (a *audit) settle() (found verdict) {
+	a.simulator(func() { a.undos = slices.Clone(a.members.undos) })
 	a.repeat(func() bool {
 		readings, unsettled := a.readServers()
+		if unsettled.err != nil && len(a.undos) == 0 {
+			a.undoLateChanges()
+		}
 		var ahead outlook
 		a.simulator(func() { found, ahead = a.judge(readings, unsettled) })
 		hasWaited := a.now() > a.quiet()+2*a.timeout+2*a.times.takeover
@@ -96,17 +109,29 @@ func (a *audit) settle() (found verdict) {
 	return found
 }
 
+// undoLateChanges undoes the changes of the membership again if one of them may have taken effect late. An undo can be a
+// write, so the audit does not repeat it without that reason.
+func (a *audit) undoLateChanges() {
+	var undos []operation
+	a.simulator(func() {
+		if a.members.isUnsure {
+			undos = slices.Clone(a.members.undos)
+		}
+	})
+	for _, undo := range undos {
+		a.callAny(0, undo) // if it fails, so does the next comparison
+	}
+}
+
 // readServers returns what the servers that respond have. The verdict says if too few respond, or if they differ.
 func (a *audit) readServers() (readings []reading, unsettled verdict) {
 	late := func(check, problem string, err error) verdict {
 		waited := (a.now() - a.quiet()).Round(time.Second)
 		return verdict{check, fmt.Errorf("%s %v after the faults, so %s\n%w", problem, waited, noLevel, err)}
 	}
-	var undos []operation
-	a.simulator(func() { undos = slices.Clone(a.members.undos) })
-	for _, undo := range undos {
-		if got := a.callAny(0, undo); got.err != nil {
-			return nil, late(checkResponds, "a change of the membership cannot be undone", errors.New(got.String()))
+	for ; len(a.undos) > 0; a.undos = a.undos[1:] {
+		if got := a.callAny(0, a.undos[0]); got.err != nil {
+			return nil, late(checkResponds, "a membership change cannot be undone", errors.New(got.String()))
 		}
 	}
 	if a.opt.State != nil {
@@ -115,7 +140,9 @@ func (a *audit) readServers() (readings []reading, unsettled verdict) {
 		}
 	}
 	var failures []error
-	for _, node := range a.names {
+	var first int // it drains a queue before a server that refuses is asked
+	a.simulator(func() { first = max(slices.Index(a.names, a.accepting), 0) })
+	for _, node := range slices.Concat(a.names[first:], a.names[:first]) {
 		r, err := a.readServer(node)
 		if err != nil {
 			failures = append(failures, err)
@@ -154,11 +181,19 @@ func (c *caller) readServer(node string) (r reading, err error) {
 	for _, o := range c.objects {
 		state, err := o.readAll(call)
 		if err != nil {
-			return r, errors.New(r.ops[len(r.ops)-1].String())
+			return r, describeRead(r.ops[len(r.ops)-1], err)
 		}
 		r.state = append(r.state, state)
 	}
 	return r, nil
+}
+
+// describeRead returns the error of a final read. The history already has the error of a read that has failed.
+func describeRead(op *history.Operation, err error) error {
+	if op.Status == history.OK {
+		return fmt.Errorf("%w: %v", err, op)
+	}
+	return errors.New(op.String())
 }
 
 // compareStates returns an error unless all servers return the same from Options.State.
@@ -202,14 +237,12 @@ func (a *audit) writeAgain() (found verdict) {
 	return verdict{}
 }
 
-// describeHang names the call that keeps the audit from ending.
+// describeHang says why the audit has not ended.
 func (a *audit) describeHang() error {
-	for op := range a.world.History().All() {
-		if _, isOurs := op.Input.(input); isOurs && !op.Done() {
-			return fmt.Errorf("a call has not returned; let its function end when the Call does\n%v", op)
-		}
+	if a.waitingFor == nil || a.waitingFor.Done() {
+		return errors.New("the client that makes the final reads is down; let no fault of the script hit it")
 	}
-	return errors.New("the servers respond too slowly for the final reads; raise Options.Within")
+	return fmt.Errorf("a call has not returned; let its function end when the Call does\n%v", a.waitingFor)
 }
 
 // remark tells the summary of the test what a passing run has not shown.
@@ -222,6 +255,9 @@ func (c *cluster) remark(caughtUp func()) {
 	}
 	if !c.allServersRead && c.opt.State == nil && c.opt.promises(Convergence) {
 		add(run.Remark{IsNote: true, Text: "some servers refuse reads, so their state was not compared; set workload.Options.State"})
+	}
+	if c.members.isUnsure && c.opt.promises(Progress) {
+		add(run.Remark{IsNote: true, Text: "progress was not checked after a membership change with an unknown outcome"})
 	}
 	tried, confirmed := 0, 0
 	for _, r := range c.records {

@@ -21,6 +21,8 @@ type caller struct {
 	number  int
 	timeout time.Duration
 	web     *webClient
+
+	waitingFor *history.Operation // the latest call; may be nil
 }
 
 // result is how a call has ended.
@@ -58,6 +60,7 @@ func (c *caller) call(round int, op operation, node string) (r result) {
 	c.simulator(func() {
 		recorded, sent = c.process.InvokeFor(round, op.function.name, in), c.traffic.sent[c.client.Node()]
 		r.Operation = recorded.Record()
+		c.waitingFor = r.Operation
 		c.running++
 		if op.object != nil {
 			c.records = append(c.records, record{r.Operation, op.object, op.function.isWrite})
@@ -98,6 +101,9 @@ func (c *cluster) learn(op operation, r result) {
 	c.running--
 	if op.object != nil {
 		op.object.learn(r.Operation)
+	}
+	if op.function.changesMembers && r.Status == history.Unknown {
+		c.members.isUnsure = true
 	}
 	if !op.function.isWrite {
 		return

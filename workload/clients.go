@@ -36,7 +36,7 @@ func (c *cluster) addClients() {
 	}
 }
 
-// stayingRole reads and writes at one server, also while that server is cut off or paused.
+// stayingRole reads and writes at one server, even while that server is cut off or paused.
 func (c *cluster) stayingRole(server int) role {
 	pace := c.outages.newPace(c.names[server])
 	return role{

@@ -116,7 +116,7 @@ func (c *cluster) findServers() error {
 	}
 	for i, n := range c.opt.Servers {
 		if n == nil || n.Sim() != all.Sim {
-			return fmt.Errorf("Options.Servers[%d] is no node of this world; pass the nodes that this call of the setup has added", i)
+			return fmt.Errorf("Options.Servers[%d] is not a node of this world; pass the nodes that this call of the setup has added", i)
 		}
 		servers = append(servers, all.Of(n.Node))
 	}

@@ -30,10 +30,13 @@ func (n Counter) addTo(c *cluster) error {
 	if err := cmp.Or(n.mistake, required(incrementFunction, countFunction, n.Increment != nil, n.Get != nil)); err != nil {
 		return err
 	}
-	return c.addObject(&counter{n}, "Counter", incrementFunction)
+	return c.addObject(&counter{n, c}, "Counter", incrementFunction)
 }
 
-type counter struct{ Counter }
+type counter struct {
+	Counter
+	cluster *cluster
+}
 
 func (n *counter) increment() operation {
 	return operation{object: n, function: incrementFunction, call: withoutOutput(n.Increment), readBack: new(n.get())}
@@ -89,28 +92,36 @@ func (n *counter) checkWritten(ops operations) error {
 }
 
 func (n *counter) checkLasting(ops operations, end ending) error {
-	all := slices.Collect(ops)
 	checker := bounds(end.isFinal)
-	if end.mustLast(all[0]) {
-		return checker.Check(ops)
+	if err := checker.Check(demandingOnly(ops, end.mustLast)); err != nil || n.cluster.opt.Level != Eventual {
+		return err
 	}
-	// The increments before a restart may be lost. A count after the restart shows how many are left.
+	// The increments that have survived a restart can hide the loss of later increments. A count shows how many have
+	// survived. At the stronger levels an election may still discard them.
+	all := slices.Collect(ops)
 	base := strongestBase(all, end)
-	if base == nil {
+	if base == nil || end.mustLast(all[0]) {
 		return nil
 	}
 	checker.Initial = outputOf[int64](base)
+	followsBase := func(op *history.Operation) bool { return op.Invoke.Event > base.Return.Event }
+	if err := checker.Check(demandingOnly(ops, followsBase)); err != nil {
+		return fmt.Errorf("%w\nthat includes only the increments after %v, and no server has restarted since", err, base)
+	}
+	return nil
+}
+
+// demandingOnly returns a history in which the confirmed increments that are not demanded have an unknown outcome.
+func demandingOnly(ops operations, isDemanded func(*history.Operation) bool) operations {
+	all := slices.Collect(ops)
 	for i, op := range all {
-		if op.Status == history.OK && !isRead(op) && op.Invoke.Event <= base.Return.Event {
+		if op.Status == history.OK && !isRead(op) && !isDemanded(op) {
 			unsure := *op
 			unsure.Status = history.Unknown
 			all[i] = &unsure
 		}
 	}
-	if err := checker.Check(slices.Values(all)); err != nil {
-		return fmt.Errorf("%w\nthat includes only the increments after %v, and no server has restarted since", err, base)
-	}
-	return nil
+	return slices.Values(all)
 }
 
 // strongestBase returns the count after the last restart that demands the most, with the confirmed increments that follow

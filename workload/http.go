@@ -219,7 +219,7 @@ func (h HTTP) split(text string) (request, error) {
 	case slices.ContainsFunc(h.Refusals, func(status int) bool { return status < 300 || status > 599 }):
 		return request{}, fmt.Errorf("HTTP.Refusals is %v; use statuses from 300 to 599", h.Refusals)
 	case method == "" || strings.Trim(method, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") != "" || !strings.HasPrefix(path, "/"):
-		return request{}, fmt.Errorf("%q is no request; %w", text, errNoRequest)
+		return request{}, fmt.Errorf("%q is not a request; %w", text, errNoRequest)
 	}
 	return request{HTTP: h, method: method, path: path, body: body}, nil
 }

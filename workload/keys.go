@@ -232,7 +232,7 @@ func (k *keys) checkLasting(ops operations, end ending) error {
 				_, isWritten := writtenBy(op)
 				return keyWrite{op}, isWritten && op.Status == history.OK
 			},
-			Kept:   func(item any) bool { return mayGiveWay(item.(keyWrite).op, outputOf[string](final), all) },
+			Kept:   func(item any) bool { return k.mayGiveWay(item.(keyWrite).op, outputOf[string](final), all) },
 			Excuse: end.excuse,
 		}
 		if err := durability.Check(slices.Values(all)); err != nil {
@@ -249,9 +249,12 @@ func (w keyWrite) String() string { return cmp.Or(inputOf(w.op).Value, "a delete
 
 // mayGiveWay reports whether a key can end with a value after a confirmed write. Some write of that value must not
 // be known to come before the confirmed write. ops are all operations on the key.
-func mayGiveWay(write *history.Operation, final string, ops []*history.Operation) bool {
+func (k *keys) mayGiveWay(write *history.Operation, final string, ops []*history.Operation) bool {
+	// The stronger levels order the writes of all servers. The check of the order covers that, unless it ends at a crash.
+	hasOneOrder := k.cluster.opt.Level != Eventual && k.cluster.orderEnd() != nil
 	comesBefore := func(op *history.Operation) bool {
-		return op.Status == history.OK && inputOf(op).Node == inputOf(write).Node && op.Return.Event < write.Invoke.Event
+		isOrdered := hasOneOrder || inputOf(op).Node == inputOf(write).Node
+		return op.Status == history.OK && isOrdered && op.Return.Event < write.Invoke.Event
 	}
 	hasServedFinal := func(op *history.Operation) bool {
 		return op.Function == getFunction.name && comesBefore(op) && outputOf[string](op) == final

@@ -196,7 +196,7 @@ func (l *lock) possibleHolders() []string {
 	for _, op := range l.cluster.operationsOf(l) {
 		if owner := inputOf(op).Value; op.Function == acquireFunction.name && op.Status != history.Fail {
 			isHeld[owner] = true
-		} else if op.Function == releaseFunction.name && op.Status == history.OK && !slices.Contains(l.unsure, owner) {
+		} else if op.Function == releaseFunction.name && op.Status == history.OK && l.cluster.mustLast(op) && !slices.Contains(l.unsure, owner) {
 			delete(isHeld, owner)
 		}
 	}
@@ -244,11 +244,20 @@ func (l *lock) checkOrder(ops operations, linearize linearizer) error {
 			return "the lock", inputOf(op).Value, op.Function == releaseFunction.name
 		},
 	}
-	if err := exclusion.Check(ops); err != nil || l.Lease > 0 {
-		return err
+	err := exclusion.Check(ops)
+	if err == nil && l.Lease == 0 {
+		err = linearize(lockModel(ops), ops)
 	}
-	return linearize(lockModel(ops), ops)
+	if err != nil {
+		return lockViolation{err}
+	}
+	return nil
 }
+
+// lockViolation marks an error of a lock, which has no level below [StaleReads].
+type lockViolation struct{ error }
+
+func (v lockViolation) Unwrap() error { return v.error }
 
 // lockModel is a lock whose state is its owner. It leaves out the operations of owners that nothing shows to have held the lock,
 // because those operations explain nothing and make the search large.

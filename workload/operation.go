@@ -56,6 +56,8 @@ type function struct {
 	name    string // in the history
 	field   string // in the user's test, such as "Keys.Put"
 	isWrite bool   // its success shows that the system makes progress
+
+	changesMembers bool
 }
 
 // input is the input of an operation in the history.

@@ -41,7 +41,7 @@ type Level uint8
 const (
 	// Linearizable demands that each operation takes effect at one moment between its call and its return.
 	Linearizable Level = iota
-	// StaleReads demands that of the writes. A read may return any earlier state.
+	// StaleReads requires this only of writes. A read may return any earlier state.
 	StaleReads
 	// Eventual lets the writes of different servers take effect in any order. A confirmed write must still replace the
 	// values that its server had confirmed or returned before.
@@ -66,7 +66,7 @@ const (
 	// Persistence promises that they also last through the restart of servers. A store in memory must drop it. The order of
 	// operations is then checked up to the first crash, and only the writes after the last restart must last.
 	Persistence
-	// Convergence promises that all servers return the same once the faults are over and the clients are silent.
+	// Convergence promises that all servers return the same values once the faults are over and the clients are silent.
 	Convergence
 	// Progress promises that writes succeed while a majority of the servers is up and connected.
 	Progress
@@ -85,6 +85,8 @@ func (o Options) validate() error {
 	case !o.promises(Durability) && o.Level != Eventual:
 		return fmt.Errorf("Options.Without drops Durability, but the level %v lets no confirmed write get lost; "+
 			"drop Persistence for a store in memory, or use the level Eventual", o.Level)
+	case o.Level == Eventual && !o.promises(Convergence) && o.promises(Durability):
+		return errors.New("Options.Without drops Convergence, so at the level Eventual no server needs to have all writes; drop Durability too")
 	case !o.promises(Convergence) && o.State != nil:
 		return errors.New("Options.Without drops Convergence, so Options.State would never be compared; remove one of them")
 	case min(o.Takeover, o.Timeout, o.Within) < 0, max(o.Takeover, o.Timeout, o.Within) > longestOption:

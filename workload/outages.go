@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/history"
+	"github.com/hmdsefi/faultline/internal/runner/world/machines"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -20,6 +21,7 @@ type outages struct {
 	faultChanges uint64
 	firstFault   time.Duration // 0 before it
 	stirredAt    time.Duration // the last change of any fault, or the last takeover
+	silenceEnded time.Duration // when clients have last gone back to work
 
 	// These fields describe the current period.
 	period     uint64
@@ -53,6 +55,11 @@ func watchOutages(c *cluster) *outages {
 	o.bursts, o.probes, o.missed = make([]int, n), make([]int, n), make([]int, n)
 	for _, server := range c.servers {
 		server.Watch(o)
+	}
+	for _, m := range c.parts.Machines.Group(machines.Servers) { // those that clients do not call may hold the data
+		if !slices.Contains(c.servers, m.Node) {
+			m.Watch(o)
+		}
 	}
 	return o
 }
@@ -115,6 +122,9 @@ func (o *outages) isAway(server int) bool {
 // beginPeriod draws the load of a new period.
 func (o *outages) beginPeriod(isFirst bool) {
 	now := o.now()
+	if o.isSilent && o.hasWritten {
+		o.silenceEnded = now
+	}
 	o.period++
 	o.began, o.stirredAt, o.hasWritten, o.backlog = now, now, false, 0
 	for server := range o.servers {

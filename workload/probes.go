@@ -5,7 +5,7 @@ import (
 	"math/rand/v2"
 )
 
-// Few milliseconds decide what a server does when it takes over, and when it learns that it has been replaced. Requests
+// A few milliseconds decide what a server does when it takes over, and when it learns that it has been replaced. Requests
 // at a steady pace seldom meet those moments. So a probe waits for the messages that cause them.
 
 const (

@@ -20,7 +20,7 @@ func (c *cluster) checkProgress() {
 		if m := c.members; askedAt >= c.quiet() || m.isChanged || m.isUnsure {
 			return nil
 		}
-		stalledSince := max(calmSince, c.members.settledAt, c.lastWrite())
+		stalledSince := max(calmSince, c.members.settledAt, c.outages.silenceEnded, c.stallBegan())
 		if askedAt-stalledSince < c.times.within+c.outages.backoff(calmSince) {
 			return nil
 		}
@@ -28,14 +28,19 @@ func (c *cluster) checkProgress() {
 	})
 }
 
-// lastWrite returns when a write has last been confirmed, or 0.
-func (c *cluster) lastWrite() (at time.Duration) {
+// stallBegan returns when clients have tried their first write since the last confirmed write. It returns the current time if
+// they have tried none.
+func (c *cluster) stallBegan() time.Duration {
+	var confirmed time.Duration
 	for _, r := range c.records {
 		if r.isWrite && r.Status == history.OK {
-			at = max(at, r.Return.Time)
+			confirmed = max(confirmed, r.Return.Time)
 		}
 	}
-	return at
+	if i := slices.IndexFunc(c.records, func(r record) bool { return r.isWrite && r.Invoke.Time > confirmed }); i >= 0 {
+		return c.records[i].Invoke.Time
+	}
+	return c.now()
 }
 
 // describeStall returns an error with the last write at each server. It returns nil unless clients have lately tried

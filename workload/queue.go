@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"math/rand/v2"
+	"slices"
 
 	"github.com/hmdsefi/faultline/check"
 	"github.com/hmdsefi/faultline/check/linear"
@@ -116,7 +117,15 @@ func (q *queue) checkWritten(ops operations) error { return deliveries().Check(o
 func (q *queue) checkLasting(ops operations, end ending) error {
 	checker := deliveries()
 	checker.Drained, checker.Excuse = true, end.excuse
-	return checker.Check(ops)
+	if q.cluster.allServersRead {
+		return checker.Check(ops)
+	}
+	// Some servers fail every take by design. Once the queue is drained, their errors explain no lost item.
+	isDrained := false
+	return checker.Check(slices.Values(slices.DeleteFunc(slices.Collect(ops), func(op *history.Operation) bool {
+		isDrained = isDrained || isRead(op) && op.Process == finalReader
+		return isDrained && isTake(op) && op.Status == history.Unknown
+	})))
 }
 
 func (q *queue) checkOrder(ops operations, linearize linearizer) error {

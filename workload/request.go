@@ -89,7 +89,7 @@ func (r request) roundTrip(c Call, x *exchange) error {
 	return r.refusalOf(resp, x)
 }
 
-// isRepeatable reports whether net/http takes a request for idempotent.
+// isRepeatable reports whether net/http treats a request as idempotent.
 func isRepeatable(req *http.Request) bool {
 	isSafe := slices.Contains([]string{http.MethodGet, http.MethodHead, http.MethodOptions, http.MethodTrace}, req.Method)
 	return isSafe || req.Header["Idempotency-Key"] != nil || req.Header["X-Idempotency-Key"] != nil

@@ -2,6 +2,7 @@ package workload
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -101,7 +102,11 @@ func (c *cluster) judge(readings []reading, unsettled verdict) (verdict, outlook
 		if c.checkOrder(func(*history.Operation) bool { return false }) != nil {
 			lateWrite = decided
 		}
-		return failure(checkOrdered, "no order of the writes explains the results", holds(Eventual), fmt.Errorf("%w%s", err, shownStale)), lateWrite
+		level := holds(Eventual)
+		if errors.As(err, new(lockViolation)) {
+			level = noLevel
+		}
+		return failure(checkOrdered, "no order of the writes explains the results", level, fmt.Errorf("%w%s", err, shownStale)), lateWrite
 	}
 	if stale != nil {
 		return failure(checkLinearizable, "a read is stale", holds(StaleReads), stale), decided
@@ -138,11 +143,22 @@ func (c *cluster) checkLasting(isFinal func(*history.Operation) bool) error {
 	if !c.opt.promises(Durability) {
 		return nil
 	}
-	restart := c.outages.lastRestart
-	end := ending{isFinal: isFinal, mustLast: func(write *history.Operation) bool {
-		return c.opt.promises(Persistence) || restart == nil || write.Invoke.Event > restart.Event
-	}}
+	end := ending{isFinal: isFinal, mustLast: c.mustLast}
 	return c.eachObject(func(o object, ops []*history.Operation) error { return o.checkLasting(slices.Values(ops), end) })
+}
+
+// mustLast reports whether a write must last if it was confirmed.
+func (c *cluster) mustLast(write *history.Operation) bool {
+	restart := c.outages.lastRestart
+	return c.opt.promises(Persistence) || restart == nil || write.Invoke.Event > restart.Event
+}
+
+// orderEnd returns the point up to which the order of operations is checked, or nil if that is the whole run.
+func (c *cluster) orderEnd() *history.Point {
+	if c.opt.promises(Persistence) {
+		return nil
+	}
+	return c.outages.firstCrash
 }
 
 // checkOrder checks that the history is linearizable, if the reads that are not fresh may return any earlier state.
@@ -153,7 +169,7 @@ func (c *cluster) checkOrder(isFresh func(*history.Operation) bool) error {
 	}
 	mayBeStale := func(op *history.Operation) bool { return isRead(op) && !isFresh(op) }
 	return c.eachObject(func(o object, ops []*history.Operation) error {
-		if crash := c.outages.firstCrash; crash != nil && !c.opt.promises(Persistence) {
+		if crash := c.orderEnd(); crash != nil {
 			ops = until(ops, *crash)
 		}
 		return o.checkOrder(fromTheStart(slices.Values(ops), mayBeStale), linearize)
