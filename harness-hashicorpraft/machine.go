@@ -9,6 +9,7 @@ import (
 	"maps"
 	"net/http"
 	"sync"
+	"sync/atomic"
 
 	"github.com/hashicorp/raft"
 	"github.com/hmdsefi/faultline/check/register"
@@ -19,6 +20,8 @@ type registers struct {
 	member string
 	bugs   bugs
 	audit  *audit
+
+	beforeInstall atomic.Pointer[func()] // is called before a snapshot from the leader is restored; may be nil
 
 	mu    sync.Mutex // guards state from the handlers that read it
 	state state
@@ -77,6 +80,9 @@ func (r *registers) Snapshot() (raft.FSMSnapshot, error) {
 
 // Restore implements [raft.FSM].
 func (r *registers) Restore(from io.ReadCloser) error {
+	if f := r.beforeInstall.Load(); f != nil {
+		(*f)()
+	}
 	restored := state{}
 	err := json.NewDecoder(from).Decode(&restored)
 	if err = errors.Join(err, from.Close()); err != nil {

@@ -62,13 +62,19 @@ func (m *member) main() {
 	if known, err := snapshots.List(); m.bugs.newPort && err == nil && len(known) > 0 {
 		port = ":7001"
 	}
-	tcp, err := raft.NewTCPTransport(m.name+port, nil, 3, time.Second, io.Discard)
+	network, err := newTransport(m.name+port, m.bugs)
 	check(err)
-	network := &transport{NetworkTransport: tcp, bugs: m.bugs}
 	m.machine = &registers{member: m.name, bugs: m.bugs, audit: m.audit, state: state{Values: map[string]string{}}}
-	m.raft, err = raft.NewRaft(m.settings.config(m.name), m.machine, store, store, snapshots, network)
+	var log raft.LogStore = store
+	if m.bugs.avoids(snapshotLoop) {
+		log = tail{store, snapshots}
+		check(tail{store, snapshots}.discardIfStale())
+	}
+	m.raft, err = raft.NewRaft(m.settings.config(m.name), m.machine, log, store, snapshots, network)
 	check(err)
-	network.raft.Store(m.raft)
+	if m.bugs.avoids(snapshotLoop) {
+		m.machine.beforeInstall.Store(new(tail{store, snapshots}.restartIfAny))
+	}
 	var cluster raft.Configuration
 	for _, p := range peers {
 		cluster.Servers = append(cluster.Servers, raft.Server{ID: raft.ServerID(p), Address: raft.ServerAddress(p + raftPort)})

@@ -28,9 +28,6 @@ type settings struct {
 	ChecksTransfers bool
 }
 
-// mostTrailingLogs is the largest value of settings.TrailingLogs.
-const mostTrailingLogs = 128
-
 // draw picks random settings that shrinking can reduce. A run has from a few writes to a few hundred, so the settings that count
 // entries get each order of magnitude equally often.
 func draw(w *faultline.World) settings {
@@ -38,7 +35,7 @@ func draw(w *faultline.World) settings {
 		WAL:               w.Draw("raft-wal", 0, 1) == 1,
 		SegmentSize:       w.Draw("KiB in a segment", 4, 64) << 10,
 		SnapshotThreshold: 1 << w.Draw("log2 of the snapshot threshold", 1, 8),
-		TrailingLogs:      mostTrailingLogs << w.Draw("bits in the number of trailing logs", 0, 8) >> 8,
+		TrailingLogs:      1 << w.Draw("bits in the number of trailing logs", 0, 8) / 2,
 		MaxAppendEntries:  w.Draw("entries in a message", 1, 64),
 		BatchApply:        w.Draw("batches", 0, 1) == 1,
 		PreVote:           w.Draw("pre-vote", 0, 1) == 1,

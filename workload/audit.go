@@ -251,7 +251,7 @@ func (c *cluster) remark(caughtUp func()) {
 	if missed := c.outages.mostMissed; missed > 0 {
 		caughtUp()
 		add(run.Remark{IsNote: true, Most: true, Times: missed, Text: "a server had to catch up; " +
-			"lower the system's snapshot threshold in the test if it is not well below the number of writes that the server had missed"})
+			"if the system has a snapshot threshold, lower it in the test to well below the number of writes that the server had missed"})
 	}
 	if !c.allServersRead && c.opt.State == nil && c.opt.promises(Convergence) {
 		add(run.Remark{IsNote: true, Text: "some servers refuse reads, so their state was not compared; set workload.Options.State"})

@@ -71,6 +71,8 @@ func (c *caller) call(round int, op operation, node string) (r result) {
 	r.err = err
 	c.simulator(func() {
 		switch {
+		case err == nil && output == "":
+			recorded.OK(nothing)
 		case err == nil:
 			recorded.OK(output)
 		case isRefused:

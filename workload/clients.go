@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"math/rand/v2"
+
+	"github.com/hmdsefi/faultline/history"
 )
 
 // callbackLanes is how many nodes make up each client of callback servers. Such a node waits for one response at a time.
@@ -52,7 +54,7 @@ func (c *cluster) stayingRole(server int) role {
 }
 
 // roamingRole looks for a server that accepts writes, and stays there until a write fails. It reads half of its writes back
-// at once, at any server.
+// at one server after the other, during the write or right after it. So it sees a value that appears and then vanishes.
 func (c *cluster) roamingRole() role {
 	pace := c.outages.newPace("roaming")
 	node, redirect, isLost := c.names[0], "", false
@@ -65,24 +67,36 @@ func (c *cluster) roamingRole() role {
 		},
 		plan: func(r *rand.Rand, id string) task {
 			op := c.objects[r.IntN(len(c.objects))].write(r, id, false)
-			readsBack, reader := r.IntN(2) == 1 && op.readBack != nil, c.names[r.IntN(len(c.names))]
+			when, reader := r.IntN(4), c.names[r.IntN(len(c.names))]
+			readsDuring, readsAfter := when == 3 && !c.hasCallbacks, when == 2 || when == 3 && c.hasCallbacks
 			if isLost {
 				node = cmp.Or(take(&redirect), c.after(node))
 			}
 			isLost = true // until the write has succeeded
 			target := node
 			return func(me *caller, round int) {
+				if readsDuring {
+					go me.readBack(round, op, reader)
+				}
 				written := me.call(round, op, target)
 				c.simulator(func() {
 					if redirect = written.redirect; written.err == nil {
 						node, isLost = target, false
 					}
 				})
-				if readsBack && written.err == nil {
-					me.call(round, *op.readBack, reader)
+				if readsAfter && written.Status != history.Fail {
+					me.readBack(round, op, reader)
 				}
 			}
 		},
+	}
+}
+
+// readBack reads the effect of a write at each server in turn, beginning with node.
+func (c *caller) readBack(round int, write operation, node string) {
+	for i := 0; i < len(c.names) && write.readBack != nil && c.now() < c.quiet(); i++ {
+		c.call(round, *write.readBack, node)
+		node = c.after(node)
 	}
 }
 

@@ -113,15 +113,7 @@ func (n *counter) checkLasting(ops operations, end ending) error {
 
 // demandingOnly returns a history in which the confirmed increments that are not demanded have an unknown outcome.
 func demandingOnly(ops operations, isDemanded func(*history.Operation) bool) operations {
-	all := slices.Collect(ops)
-	for i, op := range all {
-		if op.Status == history.OK && !isRead(op) && !isDemanded(op) {
-			unsure := *op
-			unsure.Status = history.Unknown
-			all[i] = &unsure
-		}
-	}
-	return slices.Values(all)
+	return asUnknown(ops, func(op *history.Operation) bool { return op.Status == history.OK && !isRead(op) && !isDemanded(op) })
 }
 
 // strongestBase returns the count after the last restart that demands the most, with the confirmed increments that follow

@@ -92,6 +92,14 @@ func outputOf[T any](op *history.Operation) T {
 	return output
 }
 
+// empty is the type of nothing.
+type empty string
+
+// nothing takes the place of the output "" in the history, where that would look like no output at all.
+const nothing empty = ""
+
+func (empty) String() string { return "nothing" }
+
 // withoutOutput adapts a function that returns only an error.
 func withoutOutput(f func(Call) error) func(Call) (any, error) {
 	return func(c Call) (any, error) { return nil, f(c) }

@@ -84,6 +84,7 @@ func TestPlantedBugsAreFound(t *testing.T) {
 	plant("confirms alone", design{confirmsAlone: true}, strong, ordered, noLevel+"\nthe lock was held twice", "lock")
 	plant("confirms alone with stale reads", design{confirmsAlone: true, cachesReads: true}, stale, lasts, noLevel, "keys")
 	plant("repeats", design{repeats: true}, strong, written, noLevel, "counter", "log")
+	plant("refuses late", design{refusesLate: true}, strong, written, "a write that was refused has taken effect", "keys")
 	plant("repeats", design{repeats: true}, strong, ordered, "was taken twice", "queue")
 	plant("pushes once", design{gossips: true, pushesOnce: true}, eventual, converges, noLevel, "keys", "counter", "log")
 	plant("ignores clocks", design{gossips: true, ignoresClocks: true}, eventual, lasts, noLevel, "keys")

@@ -87,7 +87,7 @@ func (q *queue) readAll(call func(operation) result) (any, error) {
 	var puts int
 	q.cluster.simulator(func() { puts = q.puts })
 	for range puts + 1 {
-		if got := call(q.take()); got.err != nil || got.Output == "" {
+		if got := call(q.take()); got.err != nil || got.Output == nothing {
 			return "an empty queue", got.err
 		}
 	}

@@ -86,7 +86,9 @@ func (r *rehearsal) succeed(op operation) error {
 
 // expectOutput repeats an operation at each server until it returns a value. after says why it should.
 func (r *rehearsal) expectOutput(op operation, want any, after string) error {
-	return r.expect(op, fmt.Sprintf("%#v %s", want, after), func(got *history.Operation) bool { return got.Output == want })
+	return r.expect(op, fmt.Sprintf("%#v %s", want, after), func(got *history.Operation) bool {
+		return got.Output == want || got.Output == nothing && want == ""
+	})
 }
 
 // expect repeats an operation at each server until it succeeds with the right output. want describes that output.

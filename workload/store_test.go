@@ -25,6 +25,7 @@ type design struct {
 
 	// The bugs.
 	confirmsAlone  bool // a server without a majority confirms a write, and drops it
+	refusesLate    bool // a server without a majority applies a write, and refuses it
 	repeats        bool // a message that arrives twice is applied twice
 	pushesOnce     bool // a command is gossiped only when it is written
 	needsAll       bool // a write needs every server
@@ -215,6 +216,8 @@ func (s *server) serve(c command) reply {
 		return reply{Leader: "n1"}
 	case s.hasMajority():
 		return s.agree(c)
+	case s.refusesLate:
+		s.agreed.apply(c)
 	case s.confirmsAlone && !isRead(c) && c.Do != "dequeue":
 		lost := s.agreed.clone()
 		return lost.apply(c)

@@ -82,7 +82,10 @@ func (c *cluster) judge(readings []reading, unsettled verdict) (verdict, outlook
 	if c.opt.Level == Linearizable {
 		lateWrite = failsAnyway
 	}
-	if err := c.eachObject(func(o object, ops []*history.Operation) error { return o.checkWritten(slices.Values(ops)) }); err != nil {
+	if err := c.checkWritten(slices.Values); err != nil && c.checkWritten(withoutRefusals) == nil {
+		const hint = "\nif such a write can take effect, do not mark its error with Refused, and leave its status out of HTTP.Refusals"
+		return failure(checkWritten, "a write that was refused has taken effect", noLevel, fmt.Errorf("%w%s", err, hint)), decided
+	} else if err != nil {
 		return failure(checkWritten, "a read returns what no write explains", noLevel, err), decided
 	}
 	if unsettled.err != nil {
@@ -139,6 +142,28 @@ func (c *cluster) eachObject(check func(object, []*history.Operation) error) err
 	return nil
 }
 
+func (c *cluster) checkWritten(view func([]*history.Operation) operations) error {
+	return c.eachObject(func(o object, ops []*history.Operation) error { return o.checkWritten(view(ops)) })
+}
+
+// withoutRefusals returns a history in which the operations that were refused have an unknown outcome.
+func withoutRefusals(ops []*history.Operation) operations {
+	return asUnknown(slices.Values(ops), func(op *history.Operation) bool { return op.Status == history.Fail })
+}
+
+// asUnknown returns a history in which some operations have an unknown outcome.
+func asUnknown(ops operations, matches func(*history.Operation) bool) operations {
+	all := slices.Collect(ops)
+	for i, op := range all {
+		if matches(op) {
+			unsure := *op
+			unsure.Status = history.Unknown
+			all[i] = &unsure
+		}
+	}
+	return slices.Values(all)
+}
+
 func (c *cluster) checkLasting(isFinal func(*history.Operation) bool) error {
 	if !c.opt.promises(Durability) {
 		return nil
@@ -182,7 +207,7 @@ func isRead(op *history.Operation) bool {
 	case getFunction.name, countFunction.name, readFunction.name, holderFunction.name:
 		return true
 	}
-	return op.Function == dequeueFunction.name && op.Output == ""
+	return op.Function == dequeueFunction.name && op.Output == nothing
 }
 
 // searchSteps limits a search for an order to about the CPU time of a run. The summary counts the searches that end undecided.

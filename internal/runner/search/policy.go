@@ -81,7 +81,7 @@ func ForSystem(s Settings) *Plan {
 	}
 	p := t.plan()
 	p.moreRows = func() []row { // the first seed shows what the system is
-		if own := t.first.budget; own > 0 && s.Budget == 0 {
+		if own := t.first.budget; own > 0 && s.Budget == 0 && !s.FixedSeeds {
 			p.budget = own
 			t.liftSeedLimit(&s)
 		}

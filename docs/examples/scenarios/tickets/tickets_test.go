@@ -61,7 +61,7 @@ func TestCorrectServicePasses(t *testing.T) {
 		`tried: `+pairs+` pairs of steps, .*, \d+ call sites .*\s+all rounds are complete`,
 		`not compared, because they vary without faults: .*tickets\[\].code in GET /account`,
 		`compared as times.*expires in GET /account`,
-		`no read can see these steps.*: POST /ping\n`,
+		`no read can see these steps.*: POST /ping; see tickets_test.go:\d+\n`,
 		`note: two POST /renew at once can get 503`,
 		`note: two DELETE .* can both succeed`,
 		`note: POST /renew can fail half done, and a retry repairs that`,

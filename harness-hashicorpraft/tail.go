@@ -1,0 +1,77 @@
+package hashicorpraft
+
+import (
+	"errors"
+	"os"
+	"time"
+
+	"github.com/hashicorp/raft"
+)
+
+// tail is the workaround for [snapshotLoop]. It looks after the part of a member's log that reaches beyond its latest snapshot.
+type tail struct {
+	raft.LogStore
+
+	snapshots raft.SnapshotStore
+}
+
+// GetLog also knows the term of the snapshot's last entry. Raft looks for that entry in the log whenever the log is longer.
+// A leader never sends the entry, because it does not find the entry before it.
+func (t tail) GetLog(index uint64, entry *raft.Log) error {
+	err := t.LogStore.GetLog(index, entry)
+	if !errors.Is(err, raft.ErrLogNotFound) || index < 2 {
+		return err
+	}
+	if known, _ := t.snapshots.List(); len(known) > 0 && known[0].Index == index {
+		*entry = raft.Log{Index: index, Term: known[0].Term, Type: raft.LogNoop}
+		return nil
+	}
+	return err
+}
+
+// IsMonotonic implements [raft.MonotonicLogStore].
+func (t tail) IsMonotonic() bool {
+	log, ok := t.LogStore.(raft.MonotonicLogStore)
+	return ok && log.IsMonotonic()
+}
+
+// inspect returns the last index of the log, or 0 if the snapshot is beyond it. isStale says that the log contradicts
+// the snapshot, so no leader can have committed its last entry.
+func (t tail) inspect() (last uint64, isStale bool, err error) {
+	known, err := t.snapshots.List()
+	if err != nil || len(known) == 0 {
+		return 0, false, err
+	}
+	if last, err = t.LastIndex(); err != nil || last < known[0].Index {
+		return 0, false, err
+	}
+	var atEnd, atSnapshot raft.Log
+	if err = errors.Join(t.GetLog(last, &atEnd), t.GetLog(known[0].Index, &atSnapshot)); err != nil {
+		return 0, false, err
+	}
+	return last, atEnd.Term < known[0].Term || atSnapshot.Term != known[0].Term, nil
+}
+
+// discardIfStale does at a start what raft should do when it installs a snapshot.
+func (t tail) discardIfStale() error {
+	last, isStale, err := t.inspect()
+	if err != nil || !isStale {
+		return err
+	}
+	first, err := t.FirstIndex()
+	if err != nil {
+		return err
+	}
+	return t.DeleteRange(first, last)
+}
+
+// restartIfAny ends the process if it installs a snapshot that contradicts its log. It also ends the process if raft is about to
+// empty a longer log, because raft goes on to remember the old end. The leader gets its response first then.
+func (t tail) restartIfAny() {
+	switch last, isStale, _ := t.inspect(); { // after an error, the leader repeats the snapshot
+	case isStale:
+		os.Exit(1)
+	case last > 0 && t.IsMonotonic():
+		time.AfterFunc(time.Second, func() { os.Exit(1) })
+	}
+}
