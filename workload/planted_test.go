@@ -81,7 +81,7 @@ func TestPlantedBugsAreFound(t *testing.T) {
 	plant("cached reads", design{cachesReads: true}, strong, linearizable, onlyStale, "keys", "counter", "log", "queue", "lock")
 	plant("gossip", design{gossips: true}, stale, ordered, onlyEventual, "keys", "log", "queue")
 	plant("confirms alone", design{confirmsAlone: true}, strong, lasts, noLevel, "keys", "counter", "log", "queue")
-	plant("confirms alone", design{confirmsAlone: true}, strong, ordered, noLevel+"\nthe lock was held twice", "lock")
+	plant("confirms alone", design{confirmsAlone: true}, strong, ordered, noLevel+"\nthe lock was held twice", "lock-without-tokens")
 	plant("confirms alone with stale reads", design{confirmsAlone: true, cachesReads: true}, stale, lasts, noLevel, "keys")
 	plant("repeats", design{repeats: true}, strong, written, noLevel, "counter", "log")
 	plant("refuses late", design{refusesLate: true}, strong, written, "a write that was refused has taken effect", "keys")

@@ -384,8 +384,11 @@ func (s *store) state(c workload.Call) (string, error) {
 func (s *store) workloads(names ...string) (list []workload.Workload) {
 	lockAlone := s.lock()
 	lockAlone.Holder = nil
+	withoutTokens := lockAlone
+	withoutTokens.Acquire = func(c workload.Call, owner string) (int64, error) { return 0, s.writer("acquire")(c, owner) }
 	all := map[string]workload.Workload{
-		"keys": s.keys(), "counter": s.counter(), "log": s.log(), "queue": s.queue(), "lock": s.lock(), "lock-alone": lockAlone,
+		"lock-without-tokens": withoutTokens,
+		"keys":                s.keys(), "counter": s.counter(), "log": s.log(), "queue": s.queue(), "lock": s.lock(), "lock-alone": lockAlone,
 		"compact": workload.Admin{Name: "compact", Do: s.writer("compact")},
 		"remove":  workload.Admin{Name: "remove", Do: s.writer("remove"), Undo: s.writer("add")},
 	}
