@@ -215,8 +215,7 @@ func (r *rehearsal) measureTakeover() {
 		r.simulator(func() { r.parts.Sim.After(0, victim.Pause) })
 		r.client.Sleep(time.Microsecond)
 		took, ok := r.awaitWrite(victim)
-		if !ok {
-			r.observed.IsStalled = true
+		if !ok { // the long outages of the search show that
 			return
 		}
 		r.observed.Takeover = max(r.observed.Takeover, took)

@@ -32,17 +32,13 @@ func timesOf(opt Options, observed *world.Rehearsal) times {
 	if opt.Takeover == 0 {
 		takeover = roundUp(max(observed.Takeover, 8*observed.Latency))
 	}
-	t := times{
+	return times{
 		takeover:   takeover,
 		tick:       takeover / ticksPerTakeover,
 		timeout:    cmp.Or(opt.Timeout, max(2*takeover, 2*time.Second, roundUp(8*observed.Latency))),
 		within:     cmp.Or(opt.Within, 20*time.Second+10*takeover),
 		faultPhase: max(roundUp(observed.Start)+takeoversPerRun*takeover, shortestFaultPhase),
 	}
-	if observed.IsStalled && opt.promises(Progress) { // an outage must be long enough to show that
-		t.faultPhase = max(t.faultPhase, 3*t.within)
-	}
-	return t
 }
 
 // roundUp doubles the shortest takeover until it is at least d. So a small edit of the system seldom changes what a

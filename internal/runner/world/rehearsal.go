@@ -18,8 +18,6 @@ type Rehearsal struct {
 	Start    time.Duration // how long clients wait for their first successful write
 	Latency  time.Duration // of a call
 	Takeover time.Duration // the longest time without a successful write while one server is paused
-	// IsStalled says that no write has succeeded at all while some server was paused.
-	IsStalled bool
 	// AllServersRead says that every server responds to reads.
 	AllServersRead bool
 	// Mistake says what is wrong with the test. It stops the test.
