@@ -87,7 +87,7 @@ type record struct {
 func (c *cluster) configure(workloads []Workload) error {
 	switch {
 	case len(c.parts.Plan.Writes) > 0:
-		return errors.New("Add is called twice; pass all workloads to one call") //nolint:staticcheck // it begins with a name
+		return errors.New("Add is called twice; pass all workloads to one call")
 	case !c.parts.Plan.IsDefault && c.parts.Plan.Quiet == 0:
 		return errors.New("the replicas are compared in the quiet phase, and faultline.Options.QuietFor says that there is none; remove it")
 	}
