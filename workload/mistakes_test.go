@@ -140,3 +140,22 @@ func TestCallThatNeverReturnsIsNoPass(t *testing.T) {
 		t.Errorf("the run ends with %v, %v", out.Failure, err)
 	}
 }
+
+// TestFailureOfTheFirstRunIsNotLost has a check that fails only for the client of the first run.
+func TestFailureOfTheFirstRunIsNotLost(t *testing.T) {
+	out, err := faultline.Once(faultline.Options{}, 1, func(w *faultline.World) {
+		keys := newStore(w, design{}).keys()
+		put := keys.Put
+		keys.Put = func(c workload.Call, key, value string) error {
+			if c.Client.Node().Name() == "client" {
+				w.Fail("the first run", "it has failed")
+			}
+			return put(c, key, value)
+		}
+		workload.Add(w, workload.Options{}, keys)
+		w.Faults(nil)
+	})
+	if err != nil || out.Failure == nil || out.Failure.Check != "the first run" {
+		t.Errorf("the run ends with %v, %v", out.Failure, err)
+	}
+}

@@ -1,14 +1,14 @@
 package world
 
 import (
-	"cmp"
-	"fmt"
 	"strings"
 	"time"
 
 	"github.com/hmdsefi/faultline/internal/runner/failover"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/world/startup"
+	"github.com/hmdsefi/faultline/kernel"
 )
 
 // Rehearsal is a run without faults that comes before the other runs, if the setup asks for it. A workload tries its
@@ -23,7 +23,8 @@ type Rehearsal struct {
 	// Mistake says what is wrong with the test. It stops the test.
 	Mistake error
 
-	isDone bool
+	isDone  bool
+	failure *kernel.Failure // of a check of the test; may be nil
 }
 
 // Rehearsal returns what the rehearsal has shown. If isRunning is true, this run is the rehearsal. The setup's clients must then
@@ -48,10 +49,15 @@ func (r Recipe) rehearse(deadline time.Time) (broken *Result) {
 		*r.Rehearsal = Rehearsal{}
 		return x
 	}
-	r.Rehearsal.isDone = true
-	if f := x.Failure; f != nil && !r.First.HasFailed() { // otherwise every run reports that the system does not start
-		err := fmt.Errorf("faultline: the first run has no faults, and fails %q: %s", f.Check, strings.TrimSpace(f.Message+"\n"+f.Stack))
-		r.Rehearsal.Mistake = cmp.Or(r.Rehearsal.Mistake, err)
-	}
+	r.Rehearsal.isDone, r.Rehearsal.failure = true, x.Failure
 	return nil
+}
+
+// failForRehearsal fails a run that has passed, if a check has failed in the rehearsal. The other runs usually show
+// that bug by themselves, with a story.
+func (e *execution) failForRehearsal() {
+	if f := e.rehearsal.failure; f != nil && e.Sim.Failure() == nil {
+		message := "this run passes, but the check has failed in the first run, which has no faults\n" + strings.TrimSpace(f.Message+"\n"+f.Stack)
+		e.Sim.Fail(kernel.Failure{Kind: failure.KindFinal, Check: f.Check, Message: message})
+	}
 }

@@ -46,9 +46,6 @@ func (f *First) Done() bool { return f.done }
 // Finish notes that the first start has been made. failure is nil if the system became ready.
 func (f *First) Finish(failure *kernel.Failure) { f.done, f.failure = true, failure }
 
-// HasFailed reports whether the first start has been made, and the system has not become ready.
-func (f *First) HasFailed() bool { return f.failure != nil }
-
 // Took returns how long the first start has taken, or 0 if there has been none.
 func (f *First) Took() time.Duration { return f.took }
 
