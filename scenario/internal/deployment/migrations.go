@@ -130,11 +130,12 @@ func migrationsBetween(oldDir, dir string) (c migrationChanges, _ error) {
 	c.conflicts = t.missing(dir, applied, all)
 	// If a release has shipped two files with one number, its tool goes by names.
 	goesByNames := slices.ContainsFunc(applied, func(m migration) bool { return slices.ContainsFunc(applied, m.isTwinOf) })
+	goesByNames = goesByNames || t != nil && t.goesByNames
 	for _, m := range all {
 		// The old release of a run has had all its files, including those that its tool ignores.
 		origin, name := m.origin(shipped, all), filepath.Base(m.Source)
 		if origin != nil && t.ignores(*origin) && t.ignores(m) {
-			c.ignored = append(c.ignored, t.conflict(m))
+			c.ignored = append(c.ignored, t.conflict(m, applied))
 			continue
 		}
 		switch {
@@ -153,7 +154,7 @@ func migrationsBetween(oldDir, dir string) (c migrationChanges, _ error) {
 				c.conflicts = append(c.conflicts, fmt.Sprintf("%s has changed since it was applied, so %s stops; restore it", m.Source, t.name))
 			}
 		}
-		if conflict := t.conflict(m); conflict != "" && (origin == nil || !origin.hasNameOf(m)) {
+		if conflict := t.conflict(m, applied); conflict != "" && (origin == nil || !origin.hasNameOf(m)) {
 			c.conflicts = append(c.conflicts, conflict)
 		} else if conflict := m.conflict(applied, all); conflict != "" && !goesByNames {
 			c.conflicts = append(c.conflicts, conflict)

@@ -13,7 +13,7 @@ func TestMigrationsBetween(t *testing.T) {
 		dir := t.TempDir()
 		for file := range strings.FieldsSeq(files) {
 			name, sql, _ := strings.Cut(file, "=")
-			if err := os.WriteFile(filepath.Join(dir, name+".sql"), []byte(strings.ReplaceAll(sql, "~", " ")), 0o600); err != nil {
+			if err := os.WriteFile(filepath.Join(dir, name+".sql"), []byte(strings.NewReplacer("~", " ", "|", "\n").Replace(sql)), 0o600); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -52,6 +52,18 @@ func TestMigrationsBetween(t *testing.T) {
 		{"V1__t=a", "V1__t=x", "has changed since it was applied, so Flyway stops"},
 		{"V1__t=a V2__u=b", "V2__u=b", "V1__t.sql is applied and gone"},
 		{"V1__t=a V2__u=b", "V1__t=a", "[], 0 edited, []"},
+		{"V1__t=a", "V1__u=a", "V1__t.sql is applied and gone"},
+		{"V1__t=a R__v=b", "V1__t=a", "R__v.sql is applied and gone"},
+		{"1_t=--~+migrate~Up", "1_u=--~+migrate~Up", "1_t.sql is applied and gone, so sql-migrate stops"},
+		{"1_t=--~+migrate~Up", "1_t=--~+migrate~Up 1_u=--~+migrate~Up|b;", "0 edited, []"},
+		{"1_t=--~+migrate~Up", "1_t=--~+migrate~Up 2_u=--~+migrate~Up|b", "with a semicolon"},
+		{"1_t=--+goose~Up", "1_t=--+goose~Up u=--+goose~Up|b;", "goose refuses"},
+		{"1_t=--+goose~Up", "1_t=--+goose~Up 2_u=a;|--+goose~Up|b;", "move all its SQL"},
+		{"1_t=--+goose~Up", "1_t=--+goose~Up 2_u=--a|--+goose~Up|b;~--c|--+goose~Down|d", "0 edited, []"},
+		{"1_t=--+goose~Up", "1_t=--+goose~Up 2_u=--+goose~Up|b|--+goose~StatementEnd", "0 edited, []"},
+		{"1_t=--migrate:up|--migrate:down", "1_t=--migrate:up|--migrate:down 2_u=--migrate:up|b", "end its up section"},
+		{"1_t=--migrate:up|--migrate:down", "1_t=--migrate:up|--migrate:down 2_u=--migrate:down|--migrate:up|b", "end its up section"},
+		{"1_t=--migrate:up", "1_t=--migrate:up 2_u=--migrate:up|b", "0 edited, []"},
 	} {
 		changes, err := migrationsBetween(dirWith(c.old), dirWith(c.now))
 		var texts []string

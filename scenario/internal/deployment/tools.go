@@ -17,10 +17,17 @@ type tool struct {
 	// One of these matches the names or the lines that only this tool uses. The other is nil.
 	signInName, signInText *regexp.Regexp
 
-	fileName *regexp.Regexp // the tool ignores other files
-	example  string         // of such a name
-	needsUp  string         // the tool refuses a file without this line, which signInText matches; may be empty
+	fileName      *regexp.Regexp // the tool does not apply other files
+	example       string         // of such a name
+	refusesOthers bool           // it stops at those files, and does not just ignore them
 
+	up    string     // the tool refuses a file without this line, which signInText matches; may be empty
+	rules []textRule // further rules for the text
+
+	// isSame reports whether the tool takes a file for an applied file. It is nil if the version decides.
+	isSame func(now, old migration) bool
+	// goesByNames says that the tool applies two files with one version.
+	goesByNames bool
 	// needs reports whether the tool stops if an applied file is gone. It may be nil.
 	needs func(gone migration, applied, all []migration) bool
 	// hasChecksums says that the tool stops if an applied file has changed.
@@ -29,26 +36,32 @@ type tool struct {
 
 var tools = []tool{
 	{
-		name:       "goose",
-		signInText: regexp.MustCompile(`(?im)^\s*--\s*\+goose\s+up`),
-		fileName:   regexp.MustCompile(`^\d+_.*\.sql$`),
-		example:    "00003_title.sql",
-		needsUp:    "-- +goose Up",
+		name:          "goose",
+		signInText:    regexp.MustCompile(`(?im)^\s*--\s*\+goose\s+up`),
+		fileName:      regexp.MustCompile(`^\d+_.*\.sql$`),
+		example:       "00003_title.sql",
+		refusesOthers: true,
+		up:            "-- +goose Up",
+		rules:         []textRule{beginsWithUp, endsWithSemicolon},
 	},
 	{
 		name:       "dbmate",
 		signInText: regexp.MustCompile(`(?m)^--\s*migrate:up`),
 		fileName:   regexp.MustCompile(`^\d+.*\.sql$`),
 		example:    "20260103_title.sql",
-		needsUp:    "-- migrate:up",
+		up:         "-- migrate:up",
+		rules:      []textRule{beginsWithUp, hasDownAfterUp},
 	},
 	{
-		name:       "sql-migrate",
-		signInText: regexp.MustCompile(`(?m)^-- \+migrate Up`),
-		fileName:   regexp.MustCompile(`\.sql$`),
-		example:    "3_title.sql",
-		needsUp:    "-- +migrate Up",
-		needs:      func(migration, []migration, []migration) bool { return true },
+		name:        "sql-migrate",
+		signInText:  regexp.MustCompile(`(?m)^-- \+migrate Up`),
+		fileName:    regexp.MustCompile(`\.sql$`),
+		example:     "3_title.sql",
+		up:          "-- +migrate Up",
+		rules:       []textRule{endsWithSemicolon},
+		isSame:      migration.hasNameOf,
+		goesByNames: true,
+		needs:       func(migration, []migration, []migration) bool { return true },
 	},
 	{
 		name:       "golang-migrate",
@@ -63,9 +76,12 @@ var tools = []tool{
 		signInName: regexp.MustCompile(`^V\d[\d._]*__`),
 		fileName:   regexp.MustCompile(`^([VB]\d+([._]\d+)*(__.*)?|R__.*|(before|after)Migrate(__.*)?)\.sql$`),
 		example:    "V3__title.sql",
+		isSame: func(now, old migration) bool {
+			return filepath.Base(now.name) == filepath.Base(old.name) || now.hasVersionOf(old) && now.title == old.title
+		},
 		// It takes a version above all its files for the work of a newer release.
 		needs: func(gone migration, _, all []migration) bool {
-			return gone.version != nil && slices.Compare(gone.version, latest(all).version) < 0
+			return repeatable.MatchString(filepath.Base(gone.name)) || gone.version != nil && slices.Compare(gone.version, latest(all).version) <= 0
 		},
 		hasChecksums: true,
 	},
@@ -97,14 +113,32 @@ func (t *tool) ignores(m migration) bool {
 }
 
 // conflict says why the tool ignores or refuses a new file, or returns "". t may be nil.
-func (t *tool) conflict(m migration) string {
+func (t *tool) conflict(m migration, applied []migration) string {
 	switch {
+	case t.ignores(m) && t.refusesOthers:
+		return fmt.Sprintf("%s refuses %s; name it like %s", t.name, m.Source, t.example)
 	case t.ignores(m):
 		return fmt.Sprintf("%s ignores %s; name it like %s", t.name, m.Source, t.example)
-	case t != nil && t.needsUp != "" && !t.signInText.MatchString(m.SQL):
-		return fmt.Sprintf("%s refuses %s; begin it with the line %q", t.name, m.Source, t.needsUp)
+	case t == nil || t.up == "":
+		return ""
+	case !t.signInText.MatchString(m.SQL):
+		return fmt.Sprintf("%s refuses %s; begin it with the line %q", t.name, m.Source, t.up)
+	}
+	for _, rule := range t.rules {
+		breaksIt := func(file migration) bool { return !rule.holds(t.textOf(file)) }
+		if breaksIt(m) && !slices.ContainsFunc(applied, breaksIt) { // Otherwise the release has a version of the tool without that rule.
+			return fmt.Sprintf("%s refuses %s; %s", t.name, m.Source, rule.fix)
+		}
 	}
 	return ""
+}
+
+// takesFor reports whether the tool takes a file for an applied file.
+func (t *tool) takesFor(now, old migration) bool {
+	if t.isSame != nil {
+		return t.isSame(now, old)
+	}
+	return now.hasNameOf(old) || now.hasVersionOf(old) || now.SQL == old.SQL // A new version is a conflict of its own.
 }
 
 // missing says for each applied file that is gone from dir why the tool stops. all are the files of dir. t may be nil.
@@ -114,7 +148,7 @@ func (t *tool) missing(dir string, applied, all []migration) (conflicts []string
 	}
 	entries, _ := os.ReadDir(dir) // its migrations have been read
 	for _, old := range applied {
-		remains := func(m migration) bool { return m.hasNameOf(old) || m.hasVersionOf(old) || m.SQL == old.SQL }
+		remains := func(m migration) bool { return t.takesFor(m, old) }
 		isItsDownFile := func(e os.DirEntry) bool { // golang-migrate is content with it
 			return strings.Contains(e.Name(), ".down.") && newMigration(services.Script{}, e.Name()).hasVersionOf(old)
 		}
