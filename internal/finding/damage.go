@@ -34,23 +34,26 @@ func (d Damage) IsLike(other Damage) bool {
 	return d == other || isRace(d) && isRace(other)
 }
 
-// severity orders the kinds of harm: an error that passes, then lasting harm, and then a service that stays down.
+// severity orders the kinds of harm: an error that passes, a stale cache, lasting harm, and then a service that stays down.
 func (d Damage) severity() int {
 	switch d {
 	case DirtyRead, WrongResponse, ServerError, BadShutdown:
 		return 0
-	case Outage, FailedStart, Corruption:
-		return 2
-	default:
+	case StaleCache:
 		return 1
+	case Outage, FailedStart, Corruption:
+		return 3
+	default:
+		return 2
 	}
 }
 
-// Worst returns the index of the cause that heads a finding. It is the first with the worst harm. But a failure
-// that needs no fault is in the other runs too, so nothing else heads its finding.
+// Worst returns the index of the cause that heads a finding. It is the first with the worst harm.
 func Worst(group []Cause) (worst int) {
 	for i, c := range group {
-		if group[0].Trigger > NoFault && c.Damage.severity() > group[worst].Damage.severity() {
+		// Behind a stale cache, a write only seems to be lost.
+		isOfCache := group[0].Trigger == NoFault && overlap(group[0].StaleAfter, c.StaleAfter)
+		if !isOfCache && c.Damage.severity() > group[worst].Damage.severity() {
 			worst = i
 		}
 	}

@@ -44,6 +44,9 @@ func (c Cause) Covers(other Cause) bool {
 // permits reports whether a list of an entry has all items of a failure. An entry without the list permits any items.
 func permits(listed, items []string) bool { return len(listed) == 0 || includes(listed, items) }
 
+// leavesOut reports whether an entry lacks such a list, although a failure has it.
+func leavesOut(listed, items []string) bool { return len(listed) == 0 && len(items) > 0 }
+
 // widened returns such a list with further items.
 func widened(listed, items []string) []string {
 	if len(listed) == 0 {
@@ -70,7 +73,7 @@ func (c Cause) IsBroadFor(failure Cause) bool {
 	}
 	hasOpposite := func(d kernel.Deviation) bool { return d.How != Changed && c.leavesOpen(d) }
 	return c.lacksFields() && failure.HadNoFields || c.Error == "" && failure.Error != "" ||
-		len(c.Harmed) == 0 && len(failure.Harmed) > 0 || slices.ContainsFunc(failure.Deviations, hasOpposite)
+		leavesOut(c.Harmed, failure.Harmed) || leavesOut(c.During, failure.During) || slices.ContainsFunc(failure.Deviations, hasOpposite)
 }
 
 // With returns a cause that also covers another failure of its finding.

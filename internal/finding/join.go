@@ -26,19 +26,31 @@ func GroupCauses[T any](items []T, causeOf func(T) Cause) [][]T {
 	return joinMissingDrain(joinDirections(groups, causeOf), causeOf)
 }
 
-// cutUnsureOutages sets apart the outages that do not show which request was disturbed, if another failure shows
-// that. Such an outage fits every bug that breaks the same page, so it must not join their findings.
+// cutUnsureOutages sets apart each outage that joins a failure which says more of its origin. Such an outage fits several
+// bugs that break the same page, so it must not join their findings. The outages that say most come first.
 func cutUnsureOutages[T any](items []T, causeOf func(T) Cause) (sure, unsure []T) {
 	for _, item := range items {
 		c := causeOf(item)
-		showsIt := func(other T) bool { return len(causeOf(other).During) > 0 && causeOf(other).Joins(c) }
-		if c.IsBareOutage() && len(c.During) == 0 && slices.ContainsFunc(items, showsIt) {
+		saysMore := func(other T) bool { return causeOf(other).precision() > c.precision() && causeOf(other).Joins(c) }
+		if c.IsBareOutage() && slices.ContainsFunc(items, saysMore) {
 			unsure = append(unsure, item)
 		} else {
 			sure = append(sure, item)
 		}
 	}
+	slices.SortStableFunc(unsure, func(a, b T) int { return causeOf(b).precision() - causeOf(a).precision() })
 	return sure, unsure
+}
+
+// precision ranks what an outage says of its origin: nothing, then the requests of a race, and then all that tells it apart.
+func (c Cause) precision() int {
+	switch {
+	case len(c.During) == 0:
+		return 0
+	case c.Trigger == Race && len(c.Lines) == 0:
+		return 1
+	}
+	return 2
 }
 
 // joinMissingDrain adds the writes that only a shutdown loses to the finding of a missing drain. A

@@ -19,13 +19,19 @@ func TestOneBrokenPageIsNoEvidenceOfOneCause(t *testing.T) {
 		causes []Cause
 		want   string
 	}{
-		"two steps":                 {[]Cause{a, b}, "[[0] [1]]"},
-		"two lines of one step":     {[]Cause{a, brokenPage(Kill, "a", "y")}, "[[0 1]]"},
-		"one line of two steps":     {[]Cause{a, brokenPage(Kill, "b", "x")}, "[[0 1]]"},
-		"a seed that fits both":     {[]Cause{ofSeed, a, b}, "[[1 0] [2]]"},
-		"only seeds":                {[]Cause{ofSeed, ofSeed}, "[[0 1]]"},
-		"two races of one step":     {[]Cause{brokenPage(Race, "a", "x y"), brokenPage(Race, "a", "v w")}, "[[0] [1]]"},
-		"two races with one write":  {[]Cause{brokenPage(Race, "a", "x y"), brokenPage(Race, "b", "v y")}, "[[0 1]]"},
+		"two steps":                {[]Cause{a, b}, "[[0] [1]]"},
+		"two lines of one step":    {[]Cause{a, brokenPage(Kill, "a", "y")}, "[[0 1]]"},
+		"one line of two steps":    {[]Cause{a, brokenPage(Kill, "b", "x")}, "[[0 1]]"},
+		"a seed that fits both":    {[]Cause{ofSeed, a, b}, "[[1 0] [2]]"},
+		"only seeds":               {[]Cause{ofSeed, ofSeed}, "[[0 1]]"},
+		"two races of one step":    {[]Cause{brokenPage(Race, "a", "x y"), brokenPage(Race, "a", "v w")}, "[[0] [1]]"},
+		"two races with one write": {[]Cause{brokenPage(Race, "a", "x y"), brokenPage(Race, "b", "v y")}, "[[0 1]]"},
+		"a race that fits both": {
+			[]Cause{brokenPage(Race, "a", "x y"), brokenPage(Race, "a", ""), brokenPage(Race, "a", "v w")}, "[[0 1] [2]]",
+		},
+		"a seed that fits only that race": {
+			[]Cause{brokenPage(Race, "a", ""), brokenPage(Race, "", ""), brokenPage(Race, "a", "v w")}, "[[2 0 1]]",
+		},
 		"a race without a location": {[]Cause{brokenPage(Race, "a", "x y"), brokenPage(Race, "a", "")}, "[[0 1]]"},
 	} {
 		indexes := []int{0, 1, 2}[:len(c.causes)]
@@ -49,7 +55,7 @@ func TestEntryOfAnOutageHasItsRequests(t *testing.T) {
 		"an older entry":       {dropped().With(export), deposit, true, true},
 		"a page, another step": {brokenPage(Kill, "a", ""), brokenPage(Kill, "b", ""), false, false},
 		"a page, a seed":       {brokenPage(Kill, "a", ""), brokenPage(Kill, "", ""), true, false},
-		"a page, older":        {brokenPage(Kill, "", ""), brokenPage(Kill, "b", ""), true, false},
+		"a page, older":        {brokenPage(Kill, "", ""), brokenPage(Kill, "b", ""), true, true},
 	} {
 		entry, err := ParseCause(c.entry.Signature("TestA"))
 		if covers, isBroad := entry.Covers(c.failure), entry.IsBroadFor(c.failure); err != nil || covers != c.covers || isBroad != c.isBroad {
@@ -67,7 +73,8 @@ func TestWorstHarmHeadsAFinding(t *testing.T) {
 		{Race, []Damage{DirtyRead, PartialWrite, LostWrite}, 1},
 		{Race, []Damage{ServerError, LostUpdate, Outage}, 2},
 		{Race, []Damage{LostUpdate, ServerError, Duplicate}, 0},
-		{NoFault, []Damage{WrongResponse, Outage}, 0},
+		{NoFault, []Damage{WrongResponse, Outage}, 1},
+		{Race, []Damage{DirtyRead, StaleCache, LostWrite}, 2},
 	} {
 		var group []Cause
 		for _, damage := range c.damages {
