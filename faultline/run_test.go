@@ -429,7 +429,7 @@ func TestShrinks(t *testing.T) {
 	if g := r.Groups; len(g) != 2 || g[0].Name != "servers" || !slices.Equal(g[0].Nodes, []string{"n1", "n2", "n3"}) || g[1].Name != "clients" || !slices.Equal(g[1].Nodes, []string{"c1"}) {
 		t.Errorf("report.json says that the groups are %+v", g)
 	}
-	files := []string{"causes.mmd", "history.jsonl", "history.min.jsonl", "report.json", "report.min.json", "report.txt", "schedule.json", "schedule.min.json",
+	files := []string{"causes.mmd", "history.jsonl", "history.min.jsonl", "recheck-evidence.json", "report.json", "report.min.json", "report.txt", "schedule.json", "schedule.min.json",
 		"spacetime.svg", "timeline.html", "timeline.txt", "trace.jsonl", "trace.min.jsonl"}
 	entries, err := os.ReadDir(dir)
 	if err != nil {

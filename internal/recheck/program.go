@@ -29,7 +29,7 @@ const wholeModule = "..."
 
 // NewProgram describes the program of this process. It has read the given variables.
 func NewProgram(binary string, variables []string) *Program {
-	p := &Program{Binary: binary, Variables: map[string]string{}}
+	p := &Program{Binary: binary, Files: map[string]string{}, Variables: map[string]string{}}
 	for _, name := range variables {
 		p.Variables[name] = checksum(os.Getenv(name))
 	}
@@ -40,9 +40,9 @@ func NewProgram(binary string, variables []string) *Program {
 func checksum(value string) string { return fmt.Sprintf("%.1x", sha256.Sum256([]byte(value))) }
 
 // AddFiles adds the code of the package in dir, the modules of some source files, and those of the
-// opened files that belong to the project. All paths are absolute.
+// opened files that belong to the project. All paths are absolute. It keeps the digests that the program has already.
 func (p *Program) AddFiles(dir string, sources, opened []string) {
-	p.Tests, p.Files = digestOfTests(dir), map[string]string{}
+	p.Tests = digestOfTests(dir)
 	add := func(path string) {
 		if name, err := filepath.Rel(dir, path); err == nil && p.Files[filepath.ToSlash(name)] == "" {
 			p.Files[filepath.ToSlash(name)] = digestOf(path)
@@ -136,8 +136,8 @@ func addContent(w io.Writer, path string) {
 
 // Changes says how a program differs from a recorded program.
 type Changes struct {
-	hasBinary, hasTests, hasFiles bool
-	variables                     []string // a clause for each variable that differs
+	hasBinary, hasTests, hasCode, hasData bool
+	variables                             []string // a clause for each variable that differs
 }
 
 // ChangesSince compares today's program, whose package is in dir, with a recorded program. It reads the recorded files again.
@@ -145,7 +145,13 @@ func (p *Program) ChangesSince(was *Program, dir string) (c Changes) {
 	c.hasBinary = p.Binary == "" || p.Binary != was.Binary
 	c.hasTests = was.Tests != "" && was.Tests != digestOfTests(dir)
 	for name, digest := range was.Files {
-		c.hasFiles = c.hasFiles || digestOf(filepath.Join(dir, filepath.FromSlash(name))) != digest
+		switch path := filepath.Join(dir, filepath.FromSlash(name)); {
+		case digestOf(path) == digest:
+		case filepath.Base(path) == wholeModule:
+			c.hasCode = true
+		default:
+			c.hasData = true
+		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(was.Variables)) {
 		if value, sum := os.Getenv(name), was.Variables[name]; value == "" {
@@ -162,17 +168,17 @@ func (p *Program) ChangesSince(was *Program, dir string) (c Changes) {
 	return c
 }
 
-// Doubt says why the changes cannot be the fix of a finding, or returns "". A finding without a place, or with
-// a place in a test file, can be a bug in such a file.
+// Doubt says why the changes cannot be the fix of a finding, or returns "". Only a place in a test file shows
+// that the bug can be in such a file.
 func (c Changes) Doubt(f Finding) string {
-	isOutsideTests := f.Place != "" && !strings.Contains(f.Place, "_test.go:")
+	isOutsideTests := !strings.Contains(f.Place, "_test.go:")
 	switch {
 	case len(c.variables) > 0:
 		return "the environment differs: when the test failed, " + strings.Join(c.variables, ", and ") + "; use the same variables"
-	case c.hasFiles:
+	case c.hasData:
 	case !c.hasBinary:
 		return "its runs pass, but the program has not changed; something else differs from the failing test"
-	case c.hasTests && isOutsideTests:
+	case c.hasTests && !c.hasCode && isOutsideTests:
 		return "its runs pass, but only the test has changed; run the whole test"
 	}
 	return ""

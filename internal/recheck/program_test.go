@@ -19,6 +19,9 @@ func TestDoubt(t *testing.T) {
 		"a new file in a directory": {edit: "data/2.conf", binary: "old"},
 		"a file that nobody reads":  {edit: "notes.txt", binary: "old", want: "the program has not changed"},
 		"only the test":             {edit: "a_test.go", binary: "new", place: "store.go:1", want: "only the test has changed"},
+		"only the test, no place":   {edit: "a_test.go", binary: "new", want: "only the test has changed"},
+		"the test and the service":  {edit: "a_test.go store/store.go", binary: "new"},
+		"code that is not linked":   {edit: "store/store.go", binary: "old", want: "the program has not changed"},
 		"a service in the test":     {edit: "a_test.go", binary: "new", place: "a_test.go:1"},
 		"a variable is gone":        {edit: "store/store.go", binary: "new", variable: "MODE=", want: "MODE was set"},
 		"another value":             {edit: "store/store.go", binary: "new", variable: "MODE=safe", want: "MODE had another value"},
@@ -39,8 +42,8 @@ func TestDoubt(t *testing.T) {
 			t.Setenv("MODE", "fast")
 			was, read := NewProgram("old", []string{"MODE"}), []string{"MODE"}
 			was.AddFiles(dir, nil, []string{dir, filepath.Join(dir, "a_test.go"), filepath.Join(dir, "data"), filepath.Join(dir, "data/app.conf")})
-			if c.edit != "" {
-				write(c.edit, "new")
+			for name := range strings.FieldsSeq(c.edit) {
+				write(name, "new")
 			}
 			if name, value, ok := strings.Cut(c.variable, "="); ok {
 				t.Setenv(name, value)

@@ -13,6 +13,9 @@ import (
 // FileName is the name of a test's list, in the folder that has the test's artifacts.
 const FileName = "recheck.json"
 
+// EvidenceFile is the name of a list in an artifact. It has one finding, whose runs are the schedules of that artifact.
+const EvidenceFile = "recheck-evidence.json"
+
 const (
 	version = 1
 	largest = 256 << 20 // bytes
@@ -96,18 +99,21 @@ func Read(path string) (*List, error) {
 	return l, nil
 }
 
+// Encode returns the content of the list's file. Its schedules must be valid JSON.
+func (l List) Encode() []byte {
+	l.Version = version
+	data, _ := json.Marshal(l) // nothing else can fail
+	return data
+}
+
 // Write replaces a file with the list, whole or not at all.
 func (l List) Write(path string) error {
-	l.Version = version
-	data, err := json.Marshal(l)
-	if err != nil {
-		return err
-	}
 	if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
 		return err
 	}
 	temporary := fmt.Sprintf("%s.%d.tmp", path, os.Getpid())
-	if err = os.WriteFile(temporary, data, 0o644); err == nil {
+	err := os.WriteFile(temporary, l.Encode(), 0o644)
+	if err == nil {
 		err = os.Rename(temporary, path)
 	}
 	if err != nil {

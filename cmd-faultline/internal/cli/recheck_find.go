@@ -108,10 +108,7 @@ func findingsBelow(dir string) (tests []failedTest, _ error) {
 // listOfArtifacts lists the distinct failures that a test has had with the code of its newest failure.
 func listOfArtifacts(dir string, entries []shelf.Entry, newest *artifact.Report) *recheck.List {
 	list := &recheck.List{Package: newest.Package, Test: newest.Test, Invocation: recheck.Invocation(*invocationOf(newest.Replay))}
-	list.Program = &recheck.Program{Binary: newest.Binary, Variables: map[string]string{}}
-	for _, name := range newest.Host.Variables {
-		list.Program.Variables[name] = ""
-	}
+	hasAllEvidence := true
 	var signatures []string
 	for _, e := range slices.Backward(entries) {
 		r := e.Report
@@ -124,6 +121,7 @@ func listOfArtifacts(dir string, entries []shelf.Entry, newest *artifact.Report)
 			list.Findings = append(list.Findings, recheck.Finding{Title: r.Failure.What() + ": " + message})
 		}
 		f := &list.Findings[slices.Index(signatures, r.Signature)]
+		hasAllEvidence = addEvidence(list, f, filepath.Join(dir, e.Path)) && hasAllEvidence
 		for _, name := range []string{artifact.MinimalFile, artifact.ScheduleFile} {
 			// A finding without a readable schedule gets the verdict "unclear".
 			if s, err := readSchedule(filepath.Join(dir, e.Path, name), true); err == nil && s.Expect != nil {
@@ -131,5 +129,20 @@ func listOfArtifacts(dir string, entries []shelf.Entry, newest *artifact.Report)
 			}
 		}
 	}
+	if !hasAllEvidence { // no finding is called fixed then
+		list.Program = nil
+	}
 	return list
+}
+
+// addEvidence adds the evidence of an artifact to its finding in a list. It reports whether the artifact has any.
+func addEvidence(list *recheck.List, f *recheck.Finding, artifactDir string) bool {
+	evidence, err := recheck.Read(filepath.Join(artifactDir, recheck.EvidenceFile))
+	if err != nil {
+		return false
+	}
+	own := evidence.Findings[0]
+	list.Program, f.Place = cmp.Or(list.Program, evidence.Program), cmp.Or(f.Place, own.Place)
+	f.Causes, f.Means = append(f.Causes, own.Causes...), append(f.Means, own.Means...)
+	return true
 }

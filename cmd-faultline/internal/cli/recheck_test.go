@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/cmd-faultline/internal/shelf"
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/recheck"
@@ -54,5 +55,25 @@ func TestRecheckNamesTheFailureThatItHasSeen(t *testing.T) {
 	rows, err := verdictsOf(list, []protocol.Result{seen}, nil)
 	if err != nil || rows[0].Title != seen.Title || rows[0].Place != seen.Place || !strings.Contains(rows[0].Reason, "two posts") {
 		t.Errorf("got the rows %+v and the error %v", rows, err)
+	}
+}
+
+func TestArtifactsBringTheirEvidence(t *testing.T) {
+	dir := t.TempDir()
+	evidence := recheck.List{Test: "TestA", Program: &recheck.Program{Tests: "old"}}
+	evidence.Findings = []recheck.Finding{{Place: "a.go:1", Means: []string{"the node a"}}}
+	if err := evidence.Write(filepath.Join(dir, "new", recheck.EvidenceFile)); err != nil {
+		t.Fatal(err)
+	}
+	report := &artifact.Report{Test: "TestA", Failure: new(artifact.Failure)}
+	report.Replay.Invocation = new(artifact.Invocation)
+	entries := []shelf.Entry{{Path: "new", Report: report}, {Path: "older", Report: report}}
+
+	list := listOfArtifacts(dir, entries[:1], report)
+	if f := list.Findings[0]; list.Program == nil || f.Place != "a.go:1" || len(f.Means) != 1 {
+		t.Errorf("the list has lost the evidence: %+v", list)
+	}
+	if list = listOfArtifacts(dir, entries, report); list.Program != nil {
+		t.Error("an artifact without evidence can be called fixed")
 	}
 }

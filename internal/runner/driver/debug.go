@@ -6,6 +6,7 @@ import (
 	"os"
 
 	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/internal/actions"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/logs"
@@ -45,7 +46,7 @@ func (s *Sweep) debug(request protocol.DebugRequest) (unavailable *run.SkipError
 		fmt.Fprintln(os.Stderr, "faultline:", r.Debugger.Verdict(hex.EncodeToString(x.End.Hash[:])))
 	}
 	if x.Failure != nil {
-		s.T.Errorf("faultline: %s\n%s", failure.Headline(x.Failure), x.Failure.Message)
+		s.T.Error(actions.Defuse("faultline: " + failure.Headline(x.Failure) + "\n" + x.Failure.Message))
 	}
 	return nil
 }

@@ -62,7 +62,7 @@ func (f *finder) isWanted(j job, x *run.Result, where string) bool {
 	case !f.seen[failure.Check]:
 		f.ReportRace(failure)
 		f.seen[failure.Check] = true
-		fmt.Fprintf(&f.others, "\n\t%q fails: %s\n\t\treplay: %s", failure.Check, failure.Message, f.replayCommand(j))
+		fmt.Fprintf(&f.others, "\n\t%q fails: %s\n\t\treplay: %s", failure.Check, actions.Defuse(failure.Message), f.replayCommand(j))
 	}
 	if x.TimeoutReason != "" { // its goroutine is still there
 		f.T.Fatalf("faultline: %q has not failed before a run hung:%s", f.check, &f.others)

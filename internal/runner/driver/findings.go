@@ -240,6 +240,10 @@ func putWorstFirst(group []*sighting) {
 	}
 	i := finding.Worst(causes)
 	worst := group[i]
+	// A failure that needs no fault is in the other runs too, so its line explains them.
+	if mildest := group[0]; mildest.Cause.Trigger == finding.NoFault && mildest.Location.At.Place != "" {
+		worst.Location = mildest.Location
+	}
 	copy(group[1:], group[:i])
 	group[0] = worst
 }

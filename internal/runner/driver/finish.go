@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/internal/accepted"
-	"github.com/hmdsefi/faultline/internal/actions"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/report"
@@ -105,7 +104,7 @@ func (s *Sweep) finish(t *testing.T, a *attempt) {
 		}
 		s.skipStalePin(t, j, r, x.SetupErr)
 		s.results(t, j, &run.Result{Failure: s.Summary.AddWrongSetup(j.name, j.pinned, x.SetupErr)})
-		t.Fatalf("faultline: the setup is wrong, nothing was run: %s", actions.Defuse(x.SetupErr.Error()))
+		t.Fatalf("faultline: the setup is wrong, nothing was run: %v", x.SetupErr)
 	}
 	s.compareHosts(t, j, x)
 	switch {

@@ -58,6 +58,9 @@ type Policy struct {
 	// Means names what the test has today to show a cause, beside its operations, nodes, checks and faults. A finding is
 	// not fixed if the test has lost any of that. It may be nil.
 	Means func(finding.Cause) []string
+	// KnownFailures returns the systematic runs that are known to fail. A sweep makes them even if it makes no other such run.
+	// It may be nil.
+	KnownFailures func() []*search.Run
 	// NoRecheck says why faultline recheck can prove no fix. It is empty if it can.
 	NoRecheck string
 }

@@ -172,9 +172,12 @@ func (s *Sweep) doubtPasses() {
 		}
 		own := s.meansOfCauses(sus.causes...)
 		lost := slices.DeleteFunc(slices.Clone(sus.Means), func(m string) bool { return s.runner.means[m] || slices.Contains(own, m) })
-		if len(lost) > 0 {
+		switch {
+		case len(lost) > 0:
 			sus.doubt = "its runs cannot show it, because the test no longer has " + human.List(lost, 3) + "; run the whole test"
-		} else if changes != nil {
+		case changes == nil:
+			sus.doubt = "its runs pass, but its record lacks the evidence for a fix, as those of earlier releases do; run the whole test"
+		default:
 			sus.doubt = changes.Doubt(sus.Finding)
 		}
 	}

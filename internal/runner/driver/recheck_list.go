@@ -9,12 +9,11 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/human"
-	"github.com/hmdsefi/faultline/internal/accepted"
 	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/recheck"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
-	"github.com/hmdsefi/faultline/internal/runner/gotest"
-	"github.com/hmdsefi/faultline/simgo/testbinary"
+	"github.com/hmdsefi/faultline/internal/runner/report"
+	"github.com/hmdsefi/faultline/internal/runner/run"
 )
 
 // saveForRecheck writes the findings of a search beside their artifacts, and lets the summary offer
@@ -32,14 +31,12 @@ func (f *findings) saveForRecheck(groups [][]*sighting) {
 		}
 		return
 	}
-	list := recheck.List{Package: f.Test.Package, Test: f.Test.Name, Invocation: recheck.Invocation(*f.Test.Recorded())}
-	list.Program = todaysProgram()
-	if f.isSearchOver { // an interim list does without, because a module can be large
-		f.addFiles(list.Program, groups)
-	}
+	list := f.newList()
+	var locations []finding.Location
 	for _, group := range groups {
-		list.Findings = append(list.Findings, f.toRecheck(group))
+		list.Findings, locations = append(list.Findings, f.toRecheck(group)), append(locations, group[0].heading().Location)
 	}
+	list.Program = f.recordProgram(locations...)
 	for _, other := range f.Summary.Failures { // such as a hang, which no replay can diagnose
 		list.Findings = append(list.Findings, recheck.Finding{Title: other.Message})
 	}
@@ -49,26 +46,36 @@ func (f *findings) saveForRecheck(groups [][]*sighting) {
 	}
 }
 
-func todaysProgram() *recheck.Program {
-	return recheck.NewProgram(gotest.BinaryHash(), testbinary.VariablesRead())
+func (c *State) newList() recheck.List {
+	return recheck.List{Package: c.Test.Package, Test: c.Test.Name, Invocation: recheck.Invocation(*c.Test.Recorded())}
 }
 
-// addFiles adds the files in which a fix can be.
-func (f *findings) addFiles(p *recheck.Program, groups [][]*sighting) {
-	var sources []string
-	for _, group := range groups {
-		if file := group[0].heading().Location.At.File; file != "" {
-			sources = append(sources, file)
+// evidenceOf returns the content of [recheck.EvidenceFile] for the artifact of a failed run, or nil.
+func (c *State) evidenceOf(j report.Job, x *run.Result) []byte {
+	if c.policy.NoRecheck != "" || !x.IsRepeatable() {
+		return nil
+	}
+	listed := recheck.Finding{Means: meansOfFailure(x)}
+	var location finding.Location
+	if d := c.kind.Glance(x); d != nil {
+		if location = d.Heading(x.Failure).Location; d.HasDetails {
+			c.addCause(&listed, d.Cause)
 		}
 	}
-	artifacts, _ := filepath.Abs(f.Reporter.Artifacts) // after an error, no file is within it
-	isOurs := func(path string) bool {
-		isWithin := func(dir string) bool {
-			return strings.HasPrefix(path+string(filepath.Separator), dir+string(filepath.Separator))
-		}
-		return filepath.Base(path) == accepted.FileName || isWithin(artifacts) || isWithin(filepath.Join(f.Test.Dir, "testdata", "faultline"))
+	if j.Heading != nil {
+		location = j.Heading.Location
 	}
-	p.AddFiles(f.Test.Dir, sources, slices.DeleteFunc(testbinary.FilesRead(), isOurs))
+	listed.Place = location.At.Place
+	list := c.newList()
+	list.Program, list.Findings = c.recordProgram(location), []recheck.Finding{listed}
+	return list.Encode()
+}
+
+// addCause adds a cause to a finding, with its means.
+func (c *State) addCause(to *recheck.Finding, cause finding.Cause) {
+	signature := cause.Signature(c.Test.Name)
+	stored, _ := finding.ParseCause(signature) // a recheck knows only what the signature has
+	to.Causes, to.Means = append(to.Causes, signature), append(to.Means, c.meansOfCauses(stored)...)
 }
 
 func (c *State) artifactsOfTest() string { return filepath.Dir(c.Reporter.File(0, "", "")) }
@@ -111,9 +118,7 @@ func (f *findings) toRecheck(group []*sighting) recheck.Finding {
 		}
 	}
 	for _, c := range finding.Entries(causes) {
-		signature := c.Signature(f.Test.Name)
-		stored, _ := finding.ParseCause(signature) // a recheck knows only what the signature has
-		listed.Causes, listed.Means = append(listed.Causes, signature), append(listed.Means, f.meansOfCauses(stored)...)
+		f.addCause(&listed, c)
 	}
 	listed.Means = slices.Compact(slices.Sorted(slices.Values(listed.Means)))
 	return listed

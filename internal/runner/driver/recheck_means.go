@@ -22,7 +22,8 @@ func meansIn(x *run.Result) []string {
 func meansOfFailure(x *run.Result) []string {
 	hasFailed := func(check string) bool { return check == x.Failure.Check }
 	return meansWith(x, hasFailed, func(kind fault.Kind) bool {
-		return slices.ContainsFunc(x.System.Injector.Faults(), func(f fault.Fault) bool { return f.Kind == kind && f.Outcome == fault.Fired })
+		hasFired := func(f fault.Fault) bool { return f.Kind == kind && f.Outcome == fault.Fired }
+		return slices.ContainsFunc(x.System.Injector.Faults(), hasFired) || kind == fault.HangUp && x.Scenario.HasHungUp
 	})
 }
 
@@ -49,6 +50,9 @@ func meansWith(x *run.Result, wantsCheck func(name string) bool, wantsFault func
 		if wantsFault(rule.Kind) {
 			means = append(means, fmt.Sprint("a rule for the fault ", rule.Kind))
 		}
+	}
+	if wantsFault(fault.FileError) && !x.Scenario.ToleratesFileErrors {
+		means = append(means, "a rule of its own for file errors, such as fault.BadCalls()")
 	}
 	return means
 }

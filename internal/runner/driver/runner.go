@@ -5,6 +5,7 @@ import (
 	"testing/cryptotest"
 	"time"
 
+	"github.com/hmdsefi/faultline/internal/actions"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/postmortem"
 	"github.com/hmdsefi/faultline/internal/runner/run"
@@ -31,6 +32,9 @@ func (rn *runner) execute(t *testing.T, r run.Config) *run.Result {
 // executeUntil is the [run.Executor] through which all runs go.
 func (rn *runner) executeUntil(r run.Config, deadline time.Time) *run.Result {
 	x := rn.Options.Execute(r, deadline)
+	if x.SetupErr != nil {
+		x.SetupErr = defusedError{x.SetupErr}
+	}
 	rn.leakedGoroutine = rn.leakedGoroutine || x.TimeoutReason != ""
 	rn.dataRaces.addReferences(x.References)
 	if rn.means != nil {
@@ -40,6 +44,12 @@ func (rn *runner) executeUntil(r run.Config, deadline time.Time) *run.Result {
 	}
 	return x
 }
+
+// defusedError is an error that any caller may print, although it can quote the log of a program.
+type defusedError struct{ error }
+
+func (e defusedError) Error() string { return actions.Defuse(e.error.Error()) }
+func (e defusedError) Unwrap() error { return e.error }
 
 // forShrinker returns a function that runs schedules as variations of a run.
 func (rn *runner) forShrinker(t *testing.T, base run.Config) shrinker.Runner {

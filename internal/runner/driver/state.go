@@ -30,6 +30,7 @@ type State struct {
 	search     *Search   // nil before the plan is made
 	deadline   time.Time // when runs must be given up; zero without a deadline
 	processors int       // that the process had before the sweep
+	digests    digests
 }
 
 // Options says which seeds a sweep runs, and how. Fields without a comment are those of

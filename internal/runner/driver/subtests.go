@@ -58,6 +58,24 @@ func (l *loop) runAll() {
 	}
 }
 
+// runKnownFailures makes the runs of [Policy.KnownFailures], if the plan has left them out.
+func (l *loop) runKnownFailures() {
+	l.T.Helper()
+	if l.policy.KnownFailures == nil || l.sweep.jobs.enumerates || !l.sweep.jobs.whole || !l.Env.OwnSeeds() {
+		return
+	}
+	for _, r := range l.policy.KnownFailures() {
+		if l.isOver || !l.sweep.CanRepeat() {
+			return
+		}
+		l.T.Run(l.jobOf(r).name, func(t *testing.T) {
+			a := &attempt{job: l.jobOf(r)}
+			l.runHere(t, r, a)
+			l.sweep.finish(t, a)
+		})
+	}
+}
+
 // keepRoundsTogether drops the kinds of run that go test leaves out, if it selects another kind that takes turns with
 // them. All rounds then run in the subtest that the pattern names.
 func (l *loop) keepRoundsTogether() {

@@ -84,11 +84,12 @@ func New(t *testing.T, kind Kind, opt Options, set *env.Settings) (*Sweep, error
 	}
 	c.policy.Accepted = cmp.Or(c.policy.Accepted, new(accept.Ledger))
 	c.Reporter = report.Reporter{
-		Test:      c.Test,
-		Artifacts: cmp.Or(opt.Artifacts, artifact.DefaultRoot()),
-		Version:   release.Version,
-		Options:   opt.Settings,
-		Env:       set.Used,
+		Test:            c.Test,
+		Artifacts:       cmp.Or(opt.Artifacts, artifact.DefaultRoot()),
+		Version:         release.Version,
+		Options:         opt.Settings,
+		Env:             set.Used,
+		RecheckEvidence: c.evidenceOf,
 	}
 	if err := c.chooseFindings(); err != nil {
 		return nil, fmt.Errorf("faultline: --finding: %w", err)
@@ -128,6 +129,7 @@ func (s *Sweep) Run() (unavailable *run.SkipError) {
 	l := s.newLoop()
 	if !s.failsAgain() {
 		l.runAll()
+		l.runKnownFailures()
 	}
 	if s.unavailable != nil {
 		return s.unavailable

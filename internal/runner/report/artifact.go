@@ -17,6 +17,7 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/recheck"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
@@ -119,11 +120,11 @@ func (rep *Reporter) save(j Job, x *run.Result, f *kernel.Failure, small *shrink
 		return left
 	}
 	source.AddTo(cmp.Or(b, a).Report.Steps)
-	left.Dir, left.Err = rep.write(a, b, x, small)
+	left.Dir, left.Err = rep.write(j, a, b, x, small)
 	if errors.Is(left.Err, artifact.ErrKept) { // a pass beside the failure
 		left.beside = filepath.Join(rep.root(), keyOf(a.Report).Dir())
 		a.Report.Variant = strings.TrimPrefix(a.Report.Variant+"-pass", "-")
-		left.Dir, left.Err = rep.write(a, b, x, small)
+		left.Dir, left.Err = rep.write(j, a, b, x, small)
 	}
 	left.small = left.Dir != "" && small != nil
 	return left
@@ -179,7 +180,7 @@ func (rep *Reporter) newArtifact(j Job, x *run.Result, f *kernel.Failure, story 
 // artifact of the shrunk run; the views show that one, because it is smaller. All other views
 // can be made later, by faultline render. The error of a directory that was made is about views
 // that it lacks.
-func (rep *Reporter) write(a, b *artifact.Artifact, x *run.Result, small *shrinker.Result) (string, error) {
+func (rep *Reporter) write(j Job, a, b *artifact.Artifact, x *run.Result, small *shrinker.Result) (string, error) {
 	key := keyOf(a.Report)
 	w, err := artifact.Create(rep.root(), key)
 	if err != nil {
@@ -192,6 +193,7 @@ func (rep *Reporter) write(a, b *artifact.Artifact, x *run.Result, small *shrink
 		_ = w.History(x.System.History.All())
 	}
 	writeState(w, x, wholeState)
+	rep.Contain("recording the program", func() { rep.writeEvidence(w, j, x) })
 	shown := a
 	if b != nil {
 		b.Report.Replay.Command = rep.Test.Command(env.Prefix + "SCHEDULE=" + filepath.Join(rep.root(), key.Dir(), artifact.MinimalFile))
@@ -216,6 +218,16 @@ func (rep *Reporter) write(a, b *artifact.Artifact, x *run.Result, small *shrink
 		return "", err
 	}
 	return dir, lacks
+}
+
+// writeEvidence adds what faultline recheck needs to call the failure of a run fixed.
+func (rep *Reporter) writeEvidence(w *artifact.Writer, j Job, x *run.Result) {
+	if rep.RecheckEvidence == nil {
+		return
+	}
+	if data := rep.RecheckEvidence(j, x); data != nil {
+		_ = w.File(recheck.EvidenceFile, data) // the writer keeps the error
+	}
 }
 
 // shrunkReport summarizes the shrunk run, whose report is r, for the report of the whole run.

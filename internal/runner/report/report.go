@@ -20,6 +20,9 @@ type Reporter struct {
 	Options   []artifact.Setting // options that affect a run
 	Env       []string           // FAULTLINE_ variables that are set, as NAME=value
 
+	// RecheckEvidence returns what faultline recheck needs beside the schedule of a failed run, or nil. It may be nil.
+	RecheckEvidence func(Job, *run.Result) []byte
+
 	panics   []stepPanic // that have not been shown yet
 	evidence []evidence  // the latest first
 }
