@@ -15,11 +15,11 @@ func (in *Injector) RepeatFailedCall() (disarm func()) {
 }
 
 // FailCallAgain makes the first call that a fault has broken fail once more, the next time that its site is reached.
-// With outright, every call at that site fails, and gets no part of an answer. disarm reports whether a call has failed.
+// With always, every call at that site fails. disarm reports whether a call has failed.
 //
 // That also works in the quiet phase, and the schedule does not record it.
 // FailCallAgain serves package scenario, and may change in any release.
-func (in *Injector) FailCallAgain(outright bool) (disarm func() (hasFailed bool)) {
+func (in *Injector) FailCallAgain(always bool) (disarm func() (hasFailed bool)) {
 	i := slices.IndexFunc(in.planned, func(p *planned) bool {
 		return p.began && p.call != nil && p.Kind.actsOnCall() && p.Kind != HoldCall
 	})
@@ -28,19 +28,13 @@ func (in *Injector) FailCallAgain(outright bool) (disarm func() (hasFailed bool)
 	}
 	original := in.planned[i]
 	f := original.Fault
-	if outright && f.Kind == CutAnswer {
-		f.Kind, f.Count = LoseAnswer, 0
-		if original.place.Op == kernel.OpHTTP {
-			f.Kind = TryLater
-		}
-	}
 	p, hasFailed := in.newPlanned(f), false
 	stop := in.sys.Sim.OnCall(func(site kernel.Site) {
 		if p.fired || site.Node != original.hit[0] || site.Op != original.place.Op || !p.waitsFor(&site) {
 			return
 		}
 		p.call, p.place, hasFailed = site.Call, placeOf(site), true
-		if in.fire(p, site.Node); outright {
+		if in.fire(p, site.Node); always {
 			p = in.newPlanned(f)
 		}
 	})

@@ -11,7 +11,7 @@ import (
 )
 
 // Warn adds a warning about the whole sweep.
-func (s *Summary) Warn(text string) { s.warned = append(s.warned, text) }
+func (s *Summary) Warn(r run.Remark) { s.Remarks = append(s.Remarks, r) }
 
 // warnings says why the sweep may have tested less than it seems.
 func (s *Summary) warnings() []artifact.Remark {
@@ -27,7 +27,7 @@ func (s *Summary) Alarms() (texts []string) {
 }
 
 func (s *Summary) alarms() []artifact.Remark {
-	return slices.Concat(asRemarks(s.warned), asRemarks(s.idleParts()), s.remarksByCause(false), asRemarks(s.Trials.Warnings), s.Failovers.remarks(false))
+	return slices.Concat(asRemarks(s.idleParts()), s.remarksByCause(false), s.Failovers.remarks(false))
 }
 
 // notes returns what is worth knowing, and asks for no action.

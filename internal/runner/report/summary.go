@@ -36,7 +36,6 @@ type Summary struct {
 	Accepted     int           // runs that have had only accepted failures
 	Failures     finding.Tally
 	Findings     []Finding
-	warned       []string
 	Unchecked    bool                // the test has no check
 	Unused       []string            // warnings of what the setup has and no fault uses
 	Schedules    *protocol.Schedules // what an ordinary test has covered; nil for other tests and after a failure

@@ -7,6 +7,7 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/runner/run"
 )
 
 // Trials is what a search has covered beside its seeds and its call sites. It is zero if there is nothing else.
@@ -14,8 +15,8 @@ type Trials struct {
 	Tried      []artifact.Tried // counts the trials of each sort
 	Runs, Left int              // a trial that has not begun counts as one run that is left
 
-	Notes    []string // say what a pass leaves out
-	Warnings []string
+	Notes    []string     // say what a pass leaves out
+	Warnings []run.Remark // the kind of test passes them to [Summary.Warn]
 }
 
 // Account returns lines that say what the search has found, what it has tried, and what is left.

@@ -21,6 +21,8 @@ type Remark struct {
 	Cause string
 	// IsMissingFile says that a program has looked for a file that nodes lack, such as in /proc.
 	IsMissingFile bool
+	// IsOfFault says that a fault is the reason, so the call that it has struck is the line to look at.
+	IsOfFault bool `json:",omitempty"`
 	// Example is a run of a scenario that shows a warning. It is zero for other remarks.
 	Example Example `json:",omitzero"`
 }

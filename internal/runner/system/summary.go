@@ -12,6 +12,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/driver"
 	"github.com/hmdsefi/faultline/internal/runner/env"
+	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/search"
 )
 
@@ -40,8 +41,11 @@ func (k *Kind) Publish(end driver.Ending) {
 	s := k.Sweep
 	s.T.Helper()
 	if lines := k.accepted.BroadLines(); len(lines) > 0 {
-		s.Summary.Warn(fmt.Sprintf("%s has older entries that are broad enough to hide another bug, at line %s; "+
-			"remove them, and run faultline test --accept", accepted.FileName, strings.Join(lines, ", ")))
+		s.Summary.Warn(run.Remark{
+			Text: fmt.Sprintf("%s has older entries that are broad enough to hide another bug, at line %s; "+
+				"remove them, and run faultline test --accept", accepted.FileName, strings.Join(lines, ", ")),
+			Example: run.Example{Place: accepted.FileName + ":" + lines[0], Replay: s.Test.Command()},
+		})
 	}
 	hasDefaultSize := s.HasDefaultSeeds && !s.IsEndless() && s.Env.OwnSeeds() && !s.Env.OnlySites()
 	if hasDefaultSize && !end.HasFailed && s.Summary.Finish == "" {

@@ -83,10 +83,10 @@ func (c *Client) SendFrom(s script.Session, step, replica int) *script.Answer {
 	if got.Outcome != judge.SignedOut && c.Model.IsSignedOut(got) {
 		got.Class, got.Problem = script.SignedOut, script.StatusText(got.Status)
 	}
-	got.Keep(c.Steps[step].Saves)
 	if c.System.Revision() >= model.StrictRevision {
 		got.Demand(c.Model.Steps[step].Marks)
 	}
+	got.Keep(c.Steps[step].Saves)
 	got.IsAsListed = c.Model.Spec.Steps[step].EndsAsListed(&got.Answer)
 	c.Router.isServing = c.Router.isServing || !c.Steps[step].Prepares && c.Steps[step].Stream == nil
 	if got.OK() {

@@ -6,43 +6,75 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/world/machines"
 )
 
-// ReplicaSets returns the servers that run the same command with the same arguments, or that serve the same API.
-// Call it after the setup.
-func (c *Client) ReplicaSets() (sets [][]string) {
+// command is a main package with its arguments, and the servers that run it.
+type command struct {
+	pkg           string
+	args, servers []string
+}
+
+// ReplicaSets returns the servers that can replace each other. It also returns the other servers that share their main
+// package. Call it after the setup.
+func (c *Client) ReplicaSets() (sets [][]string, apart []string) {
 	s := c.System
-	add := func(set []*machines.Machine) {
-		var names []string
-		for _, m := range set {
-			isKnown := slices.Contains(slices.Concat(sets...), m.Name()) || slices.Contains(names, m.Name())
-			if !isKnown && !slices.Contains(s.Programs.Jobs(), m) {
+	namesOf := func(all []*machines.Machine) (names []string) {
+		for _, m := range all {
+			if !slices.Contains(s.Programs.Jobs(), m) {
 				names = append(names, m.Name())
 			}
 		}
-		if len(names) > 1 {
+		return names
+	}
+	var commands []command
+	for _, run := range s.Programs.Commands() {
+		commands = append(commands, command{run.Package, run.Args, namesOf(run.Machines)})
+	}
+	servers := namesOf(s.Machines.Group(machines.Servers))
+	var apis [][]string
+	for _, step := range c.Steps {
+		if step.API != nil {
+			apis = append(apis, slices.DeleteFunc(step.API.Hosts(), func(host string) bool { return !slices.Contains(servers, host) }))
+		}
+	}
+	return replicaSets(commands, apis, c.Model.SecondReplicas)
+}
+
+// replicaSets joins the servers that run a command with the same arguments, and then the hosts of each API. The remaining
+// servers of a main package are replicas if a Go function reaches one of them as its second replica.
+func replicaSets(commands []command, apis [][]string, secondReplicas []string) (sets [][]string, apart []string) {
+	remaining := func(servers []string) (names []string) {
+		for _, name := range servers {
+			if !slices.Contains(slices.Concat(slices.Concat(sets...), apart, names), name) {
+				names = append(names, name)
+			}
+		}
+		return names
+	}
+	add := func(servers []string) {
+		if names := remaining(servers); len(names) > 1 {
 			sets = append(sets, names)
 		}
 	}
-	for _, command := range s.Programs.Commands() {
-		var set []*machines.Machine
-		for _, other := range s.Programs.Commands() {
-			if other.Package == command.Package && slices.Equal(other.Args, command.Args) {
-				set = append(set, other.Machines...)
+	serversOf := func(isLike func(command) bool) (servers []string) {
+		for _, c := range commands {
+			if isLike(c) {
+				servers = append(servers, c.servers...)
 			}
 		}
-		add(set)
+		return servers
 	}
-	servers := s.Machines.Group(machines.Servers)
-	for _, step := range c.Steps {
-		if step.API == nil {
-			continue
-		}
-		var set []*machines.Machine
-		for _, host := range step.API.Hosts() {
-			if i := slices.IndexFunc(servers, func(m *machines.Machine) bool { return m.Name() == host }); i >= 0 {
-				set = append(set, servers[i])
-			}
-		}
-		add(set)
+	for _, c := range commands {
+		add(serversOf(func(other command) bool { return other.pkg == c.pkg && slices.Equal(other.args, c.args) }))
 	}
-	return sets
+	for _, hosts := range apis {
+		add(hosts)
+	}
+	for _, c := range commands {
+		names := remaining(serversOf(func(other command) bool { return other.pkg == c.pkg }))
+		if slices.ContainsFunc(names, func(name string) bool { return slices.Contains(secondReplicas, name) }) {
+			add(names)
+		} else if len(names) > 1 {
+			apart = append(apart, names...)
+		}
+	}
+	return sets, apart
 }

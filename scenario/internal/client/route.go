@@ -28,11 +28,18 @@ type Router struct {
 
 	// These fields are about the latest request.
 	Latest     int // the replica that was asked last
-	PassedOver []model.Refusal
+	PassedOver []Refused
 	HasWaited  bool // because no replica has accepted it at first
 
 	isServing       bool // the service has ended a step that is no preparation, so its first election is over
 	mayMeetElection bool // the current request is a step before that, and is no side of a race
+	leader          *int // the replica that has accepted the latest step; nil before the first step
+}
+
+// Refused is a refusal with the replica that has given it.
+type Refused struct {
+	model.Refusal
+	Replica int
 }
 
 // longestPause is the longest pause before the client asks all replicas again.
@@ -71,12 +78,16 @@ func (c *Client) askInTurn(a *script.Action, first int, call func(replica int) *
 	for _, replica := range c.replicasFor(a, first) {
 		got, c.Router.Latest = call(replica), replica
 		if got.Status < http.StatusMultipleChoices && got.OK() || a.Stream != nil {
+			if a.API != nil && a.Stream == nil && !c.isRead(a) {
+				c.Router.leader = new(replica)
+			}
 			return got, false
 		}
 		refusal := c.RefusalOf(a, got)
 		switch isKnown, hasNoEffect := c.Model.Election.Match(refusal); {
-		case hasNoEffect, c.Router.Explores && MayBeRefusal(got), c.awaitsFirstElection(got):
-			c.Router.PassedOver = append(c.Router.PassedOver, refusal)
+		case hasNoEffect && !c.mayHaveTried(refusal, replica), c.Router.Explores && MayBeRefusal(got), c.awaitsFirstElection(got):
+			got.IsPassedOver = true
+			c.Router.PassedOver = append(c.Router.PassedOver, Refused{refusal, replica})
 		case isKnown:
 			return asUnavailable(got), false
 		default:
@@ -84,6 +95,13 @@ func (c *Client) askInTurn(a *script.Action, first int, call func(replica int) *
 		}
 	}
 	return got, true
+}
+
+// mayHaveTried reports whether a server error during an outage can come from the leader. It may use the words of a follower
+// after it has logged the step, and that step may still be committed. So the client must not send it again by itself.
+func (c *Client) mayHaveTried(r model.Refusal, replica int) bool {
+	mayLead := c.Router.leader == nil || *c.Router.leader == replica
+	return r.IsServerErrorOfStep() && mayLead && c.System.Now() < c.Router.OutagesEnd && c.System.HasFault()
 }
 
 // replicasFor returns the replicas that may get a request, in order. A Go function chooses its server by itself.
@@ -148,9 +166,9 @@ func (c *Client) RefusalOf(a *script.Action, got *script.Answer) model.Refusal {
 	return r
 }
 
-// asUnavailable gives a refusal its class, whatever its status is.
+// asUnavailable makes a refusal the result of its request. It gets its class, whatever its status is.
 func asUnavailable(got *script.Answer) *script.Answer {
-	got.Class = judge.Class{Outcome: judge.TryLater, Reason: judge.Unavailable}
+	got.Class, got.IsPassedOver = judge.Class{Outcome: judge.TryLater, Reason: judge.Unavailable}, false
 	if got.Problem == "" {
 		got.Problem, got.Body = script.StatusText(got.Status), nil
 	}

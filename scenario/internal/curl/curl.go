@@ -16,8 +16,9 @@ import (
 // Call is an exchange, with what only its command needs.
 type Call struct {
 	artifact.Exchange
-	IsStream bool    // its response does not end
-	Saves    []Value // that its response has supplied
+	IsStream     bool    // its response does not end
+	IsPassedOver bool    // a replica has turned it away, and the next call sends the same request
+	Saves        []Value // that its response has supplied
 
 	// Template is its request with a [Value.Marker] for each of Uses. It is nil if the request uses no value.
 	Template *artifact.Exchange
@@ -26,7 +27,7 @@ type Call struct {
 }
 
 // Exchanges returns the exchanges of some calls, with a command for each HTTP request. A request whose body was cut
-// gets none, because its command would send another request.
+// gets none, because its command would send another request. Neither does a request that was passed over.
 //
 // $BASE_URL stands for the scheme and the host of the first request. Further hosts become
 // $BASE_URL_2 and so on, which default to $BASE_URL. A saved value or a cookie becomes a variable, which
@@ -37,7 +38,7 @@ func Exchanges(calls []Call) (list []artifact.Exchange) {
 	for i, c := range calls {
 		list = append(list, c.Exchange)
 		address, err := url.Parse(c.URL)
-		if err != nil || c.Method == "" || c.Request.Cut > 0 {
+		if err != nil || c.Method == "" || c.Request.Cut > 0 || c.IsPassedOver {
 			continue
 		}
 		if !slices.Contains(hosts, address.Host) {

@@ -5,7 +5,9 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/scenario/internal/judge"
 	"github.com/hmdsefi/faultline/scenario/internal/model"
 	"github.com/hmdsefi/faultline/scenario/internal/play"
@@ -24,6 +26,13 @@ func (r *runner) Check(c run.Config) *run.Result {
 	}
 	first := r.Mode
 	for _, r.Mode = range r.player.FollowUps {
+		if r.NeedsControl {
+			control := r.failOutright(c)
+			if control.System == nil {
+				return control
+			}
+			x.System.ProgramWork += control.Work()
+		}
 		next := r.checkPatiently(withoutObservers(c))
 		// A written check may not expect the requests with which a run repeats its fault.
 		hasFailed := next.Failure != nil && (r.brokenPromise() != "" || !r.model.HasChecks)
@@ -39,6 +48,26 @@ func (r *runner) Check(c run.Config) *run.Result {
 		addFollowUp(x, next)
 	}
 	r.Mode = first
+	return x
+}
+
+// failOutright makes the control run of a read whose call was cut off, and keeps its result in the mode. The schedule differs
+// only in the kind of that fault.
+func (r *runner) failOutright(of run.Config) *run.Result {
+	schedule := *of.Replay
+	schedule.Expect, schedule.Faults = nil, slices.Clone(schedule.Faults)
+	for i := range schedule.Faults {
+		if f := &schedule.Faults[i]; f.Kind == fault.CutAnswer {
+			if f.Kind, f.Count = fault.LoseAnswer, 0; f.When.Op == kernel.OpHTTP {
+				f.Kind = fault.TryLater
+			}
+		}
+	}
+	r.IsControl = true
+	x := r.run(run.Config{Seed: of.Seed, Replay: &schedule, Silent: true})
+	if r.IsControl = false; r.player != nil {
+		r.Control = r.player.Control
+	}
 	return x
 }
 

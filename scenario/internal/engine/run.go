@@ -271,7 +271,8 @@ func (r *runner) build(w *faultline.World, parts *world.World) {
 		return
 	}
 	c.Transcribe(parts.Sim)
-	c.System.Replicas, c.System.Settle = c.ReplicaSets(), m.Settle
+	replicas, noReplicas := c.ReplicaSets()
+	c.System.Replicas, c.System.Settle = replicas, m.Settle
 	offerFailovers(c.System, !parts.Plan.HasRules())
 	if !parts.Plan.HasRules() {
 		setDefaultFaults(w, c.System)
@@ -284,7 +285,7 @@ func (r *runner) build(w *faultline.World, parts *world.World) {
 	}
 	if !r.hasLearned {
 		m.Rules, m.HasChecks, m.HasSequences = parts.Plan.Rules(), parts.Checks.Any(), parts.Services.CanSkipIDs()
-		m.HasReplicas = len(c.System.Replicas) > 0
+		m.HasReplicas, m.NoReplicas = len(replicas) > 0, noReplicas
 	}
 	r.arrangeStart(c)
 	c.System.SkipsRestart = r.skipsRestart

@@ -4,6 +4,7 @@ package findings
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
@@ -32,6 +33,8 @@ type Engine interface {
 	Script() *script.Scenario
 	// Spec returns what the reference runs have shown of them.
 	Spec() *judge.Spec
+	// FailedReferences returns the runs that report the reference runs which have failed.
+	FailedReferences() []*search.Run
 	run.Cache
 }
 
@@ -57,6 +60,7 @@ func (k *Kind) Prepare(s *driver.Sweep) (driver.Policy, error) {
 	policy, err := k.Kind.Prepare(s)
 	policy.References, policy.Postpones, policy.HasShortSchedules = k.Engine, true, true
 	policy.HasExactNeighbors, policy.Means = true, k.means
+	policy.KnownFailures = k.Engine.FailedReferences
 	k.HasOverview, policy.GoesOnAfterFindings = true, false // Options.KeepGoing decides
 
 	execute := k.Engine.Wrap(s.Options.Execute)
@@ -74,7 +78,7 @@ func (k *Kind) forReports(x *run.Result) *run.Result {
 		return x
 	}
 	x.System.Words.NodeNames = nodeNames
-	addExamples(x, k.Engine.Script())
+	addExamples(x)
 	return x
 }
 
@@ -95,22 +99,27 @@ func (k *Kind) Summarize(end driver.Ending) {
 	s := k.Sweep
 	s.T.Helper()
 	hasTrials := len(end.Claim.Trials.Tried) > 0 // or else the reference runs have failed
-	if hasTrials && end.Enumerates {
-		s.Summary.Finish = k.progress(end)
-	}
+	hasAccount := hasTrials && s.Env.OwnSeeds()
+	var untried []string
 	// A small number of seeds is easily set for another reason.
 	if end.IsWhole && !end.Enumerates && s.Env.From == nil && s.Env.Sites != env.SitesOff {
-		s.Summary.Warn(fmt.Sprintf("no race and no call site was tried, because the test has only %s; give it at least %d, "+
+		untried = append(untried, fmt.Sprintf("no race and no call site was tried, because the test has only %s; give it at least %d, "+
 			"and set %sBUDGET for a short search", human.Plural(s.Options.Seeds, "seed"), search.LeastSeeds, env.Prefix))
 	}
 	if k.watchdog.HasCut() {
-		s.Summary.Warn(fmt.Sprintf("the search was cut short, because its runs took over %d times their budget in CPU time; "+
+		untried = append(untried, fmt.Sprintf("the search was cut short, because its runs took over %d times their budget in CPU time; "+
 			"a larger %sBUDGET lets it go on", watchdogFactor, env.Prefix))
 	}
-	if hasTrials && s.Env.OwnSeeds() {
+	if hasAccount {
+		untried = append(untried, k.warnOfSetup(end.Claim.Trials.Warnings)...)
+	}
+	if hasTrials && end.Enumerates {
+		untried = append(untried, k.progress(end))
+	}
+	s.Summary.Finish = strings.Join(untried, "; ")
+	if hasAccount {
 		s.Summary.Trials = end.Claim.Trials
 		s.Summary.Trials.Notes = append(s.Summary.Trials.Notes, s.Summary.Sites.Limits()...)
-		k.addExamplesOfSetup()
 		s.Summary.Lines = s.Summary.Account()
 	}
 	k.Publish(end)

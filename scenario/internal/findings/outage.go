@@ -38,17 +38,29 @@ func (f *inquiry) noteOrigin(full *run.Result) {
 	if !c.IsBareOutage() || firedFaults(full) > 1 {
 		return
 	}
-	c.During = c.Requests()
-	if struck, ok := lastStrike(full); ok && len(c.During) == 0 {
-		if op, ok := operationBefore(struck.at, full); ok && isOpenAt(struck.at, op) {
-			c.During = []string{op.Function}
-		}
+	if c.During = c.Requests(); len(c.During) == 0 {
+		c.During = disturbedIn(full)
 	}
 	for _, line := range []finding.Line{f.Location.At, f.Location.Other} {
 		if line.Place != "" && len(c.Places) > 0 { // Otherwise the location is only a guess.
 			c.Lines = append(c.Lines, line.Place)
 		}
 	}
+}
+
+// withoutRequest is the [finding.Cause.During] of a fault in a job, in background work or in a start. Entries store it.
+const withoutRequest = "work without a request"
+
+// disturbedIn names what the race or the only fault of a run has disturbed. It returns nil for a fault that aims at no call.
+func disturbedIn(x *run.Result) []string {
+	struck, isAimed := lastStrike(x)
+	if len(x.Scenario.Racers) > 0 || !isAimed {
+		return x.Scenario.Racers
+	}
+	if op, ok := operationBefore(struck.at, x); ok && isOpenAt(struck.at, op) {
+		return []string{op.Function}
+	}
+	return []string{withoutRequest}
 }
 
 // goOnAfter reports whether the lines of a failed statement have succeeded later.

@@ -3,7 +3,6 @@ package findings
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
@@ -11,27 +10,26 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
-	"github.com/hmdsefi/faultline/scenario/internal/script"
 	"github.com/hmdsefi/faultline/scenario/internal/system"
 )
 
 // addExamples gives each warning of a run its step and its line. Nobody can act on a warning without a line, so it
 // becomes a note. So does a missing file, because the reference runs have shown that the steps work without it.
-func addExamples(x *run.Result, s *script.Scenario) {
+func addExamples(x *run.Result) {
 	for i := range x.System.Tally.Remarks {
 		r := &x.System.Tally.Remarks[i]
 		if !r.IsNote && !r.IsMissingFile {
-			r.Example = exampleOf(r.Text, x, s)
+			r.Example = exampleOf(r, x)
 		}
 		r.IsNote = r.Example.Place == ""
 	}
 }
 
 // exampleOf returns the step and the line of a warning in a run. Its best line is the line that it names itself. Then
-// comes the call that a fault has struck, and then the line of the test that lists its step.
-func exampleOf(warning string, x *run.Result, s *script.Scenario) (e run.Example) {
+// comes the call that a fault has struck, if that fault is its reason. The line that its producer has given it comes last.
+func exampleOf(warning *run.Remark, x *run.Result) (e run.Example) {
 	var struckLine string
-	if struck, ok := lastStrike(x); ok && firedFaults(x) == 1 { // Any of several faults can be the reason.
+	if struck, ok := lastStrike(x); ok && warning.IsOfFault && firedFaults(x) == 1 { // Any of several faults can be the reason.
 		struckLine = cmp.Or(struck.stack...)
 		if op, ok := operationBefore(struck.at, x); ok && isOpenAt(struck.at, op) {
 			e.When = "during " + op.Function
@@ -39,43 +37,24 @@ func exampleOf(warning string, x *run.Result, s *script.Scenario) (e run.Example
 			e.When = "after " + op.Function
 		}
 	}
-	e.Place = cmp.Or(anyPlace.FindString(warning), struckLine, listedAt(warning, s))
+	e.Place = cmp.Or(anyPlace.FindString(warning.Text), struckLine, warning.Example.Place)
 	return e
 }
 
-// addExamplesOfSetup gives a line and a replay to the warnings about the test that name one of its steps or reads.
-// The reference runs have shown them, so any run without faults does.
-func (k *Kind) addExamplesOfSetup() {
+// warnOfSetup adds the warnings about the test to the summary. The reference runs have shown them, so any run without
+// faults replays them. It returns the texts that have no line. Those say what the search has not tried.
+func (k *Kind) warnOfSetup(warnings []run.Remark) (untried []string) {
 	s := k.Sweep
 	plain := artifact.Run{Seed: 1, Sites: string(run.WorkPhase)}
-	replay := s.Test.Command(env.Prefix+"SEED="+plain.String(), env.Prefix+"TRACE=full")
-	var others []string
-	for _, text := range s.Summary.Trials.Warnings {
-		if place := cmp.Or(anyPlace.FindString(text), listedAt(text, k.Engine.Script())); place != "" {
-			s.Summary.Remarks = append(s.Summary.Remarks, run.Remark{Text: text, Example: run.Example{Place: place, Replay: replay}})
-		} else {
-			others = append(others, text)
+	for _, r := range warnings {
+		if r.Example.Place = cmp.Or(r.Example.Place, anyPlace.FindString(r.Text)); r.Example.Place == "" {
+			untried = append(untried, r.Text)
+			continue
 		}
+		r.Example.Replay = s.Test.Command(env.Prefix+"SEED="+plain.String(), env.Prefix+"TRACE=full")
+		s.Summary.Warn(r)
 	}
-	s.Summary.Trials.Warnings = others
-}
-
-// listedAt returns the line of the test that lists the step or the read which a text names, or "". s may be nil.
-func listedAt(text string, s *script.Scenario) (place string) {
-	if s == nil {
-		return ""
-	}
-	var actions []*script.Action
-	for _, step := range s.Steps {
-		actions = append(actions, &step.Action)
-	}
-	longest := 0 // "GET /a" is a part of "GET /a/b"
-	for _, a := range append(actions, s.Reads...) {
-		if len(a.Name) > longest && strings.Contains(text, a.Name) {
-			longest, place = len(a.Name), a.Place
-		}
-	}
-	return place
+	return untried
 }
 
 func firedFaults(x *run.Result) (n int) {

@@ -32,37 +32,59 @@ func TestCompleteStepComesFirst(t *testing.T) {
 }
 
 func TestRivalOfACallerThatHangsUp(t *testing.T) {
-	for problem, w := range map[string]want{
-		"":    {},
-		"503": {"", "can get 503"},
-		"500": {"both get no server error", "the caller of pay has hung up"},
+	broken := want{"both get no server error", "the caller of pay has hung up"}
+	for _, c := range []struct {
+		problem     string
+		mustSucceed bool
+		want        want
+	}{
+		{"", true, want{}},
+		{"503", false, want{"", "can get 503"}},
+		{"503", true, broken},
+		{AnError, true, broken},
+		{"500", false, broken},
 	} {
-		h := raceOf(answer("pay", NoAnswer), answer("pay", problem))
-		gone := h.race()[0]
-		gone.IsStruck, gone.HasHungUp = true, true
-		w.verify(t, problem, Check(newSpec(nil), h))
+		h := raceOf(answer("pay", NoAnswer), answer("pay", c.problem))
+		gone, rival := h.race()[0], h.race()[1]
+		gone.IsStruck, gone.HasHungUp, rival.MustSucceed = true, true, c.mustSucceed
+		c.want.verify(t, c.problem, Check(newSpec(nil), h))
 	}
+}
+
+func TestLostMarkIsNoRequestForARetry(t *testing.T) {
+	failed := &Answer{Request: "pay", Problem: "no mark", Class: Class{Unknown, LostMark}}
+	h := raceOf(receipt("1"), failed)
+	h.Add(saw(read(paid)))
+	want{"both get the responses of a serial run", "pay got no mark"}.verify(t, "a race", Check(newSpec(nil), h))
+
+	signal := by(RoleSignal)
+	signal.Shutdown = &Shutdown{Server: "app", Request: failed, Usual: receipt("1"), HadBegun: true}
+	want{"app " + string(Drains), "pay got no mark"}.verify(t, "a shutdown", Check(newSpec(nil), afterPaying(signal)))
 }
 
 func TestPartOfTheDataIsNoFallback(t *testing.T) {
 	const broken, warning = "R returns all its data or fails", "succeed with a wrong response"
-	marked := strings.Replace(halfPaid, "open", "degraded", 1)
+	marked := strings.Replace(halfPaid, `"a"`, `"a", "degraded": true`, 1)
 	for name, c := range map[string]struct {
-		got, control string
-		needsControl bool
-		want         want
+		got, control, repeat  string
+		isWhole, needsControl bool // isWhole says that the call has failed outright
+		want                  want
 	}{
-		"without a control": {halfPaid, "", true, want{"", warning}},
-		"a fallback":        {halfPaid, halfPaid, false, want{"", warning}},
-		"a missed error":    {halfPaid, "500", false, want{broken, "the read gets 500"}},
-		"another fallback":  {halfPaid, opened, false, want{broken, "has another response"}},
-		"it says so":        {marked, "", false, want{"", warning}},
-		"all its data":      {paid, "", false, want{}},
+		"without a control":     {got: halfPaid, needsControl: true, want: want{"", warning}},
+		"no cut":                {got: halfPaid, isWhole: true, want: want{"", warning}},
+		"a fallback":            {got: halfPaid, control: halfPaid, repeat: "500", want: want{"", warning}},
+		"a missed error":        {got: halfPaid, control: "500", want: want{broken, "the read gets 500"}},
+		"another fallback":      {got: halfPaid, control: opened, want: want{broken, "has another response"}},
+		"a retry":               {got: halfPaid, control: paid, want: want{"", warning}},
+		"a retry that can fail": {got: halfPaid, control: paid, repeat: "500", want: want{broken, "the read gets 500"}},
+		"it says so":            {got: marked, want: want{"", warning}},
+		"a derived field":       {got: strings.Replace(halfPaid, "5", "7", 1), control: "500", want: want{broken, "the read gets 500"}},
+		"all its data":          {got: paid},
 	} {
 		op := by(RoleRead)
-		op.IsStruck, op.Answer, op.Reading = true, answer("R", ""), read(c.got)
+		op.IsStruck, op.IsCut, op.Answer, op.Reading = true, !c.isWhole, answer("R", ""), read(c.got)
 		if c.control != "" {
-			op.Control = read(c.control)
+			op.Control = &Control{Reading: read(c.control), Repeat: answer("R", c.repeat)}
 		}
 		v := Check(newSpec(nil), afterPaying(op))
 		if c.want.verify(t, name, v); v.NeedsControl != c.needsControl {
@@ -98,12 +120,13 @@ func TestShutdownDuringAJob(t *testing.T) {
 		afterTwoRuns, got string
 		want              want
 	}{
-		"made up for":       {paid, paid, want{}},
-		"lost":              {paid, halfPaid, want{"the job is whole", "its next run does not repair that"}},
-		"a whole run":       {withPaid("9"), withPaid("9"), want{}},
-		"a skipped run":     {withPaid("9"), paid, want{}},
-		"a part of a run":   {withPaid("9"), withPaid("7"), want{"", "an interrupted job"}},
-		"less than one run": {withPaid("9"), withPaid("3"), want{"the job is whole", "is 3"}},
+		"made up for":          {paid, paid, want{}},
+		"lost":                 {paid, halfPaid, want{"the job is whole", "its next run does not repair that"}},
+		"a whole run":          {withPaid("9"), withPaid("9"), want{}},
+		"a skipped run":        {withPaid("9"), paid, want{}},
+		"a part of a run":      {withPaid("9"), withPaid("7"), want{"the job is whole", "is 7"}},
+		"a mix of both orders": {paidTwice, twoMails, want{"the job is whole", "is 5, not 10"}},
+		"less than one run":    {withPaid("9"), withPaid("3"), want{"the job is whole", "is 3"}},
 	} {
 		s, job, restart := newSpec(nil), jobRun().Move, MoveOf(RoleRestart)
 		s.refer(FirstSteps(2).Then(job, restart, job), read(c.afterTwoRuns))

@@ -23,7 +23,7 @@ func (j *judge) unlessFileErrorExcuses(f *Failure) *Failure {
 		return f
 	}
 	harm, _, _ := strings.Cut(cmp.Or(f.Headline, f.Message), "\n")
-	j.tolerate(fileError, harm)
+	j.tolerate(fileError, cmp.Or(f.Subject, cmp.Or(f.Fields...).Read), harm)
 	j.verdict.IsEndUnknown = true
 	return nil
 }
@@ -31,9 +31,6 @@ func (j *judge) unlessFileErrorExcuses(f *Failure) *Failure {
 // excusesState reports whether a correct service can show a state that no serial run explains.
 func (j *judge) excusesState(at *Op) bool {
 	ops := j.history.leadingUpTo(at)
-	if slices.ContainsFunc(ops, (*Op).stopsJob) {
-		return j.excusesStoppedJob(at)
-	}
 	if job := first(ops.with(RoleJob), (*Op).isStruck); job != nil {
 		return j.excusesStruckJob(job, at)
 	}
@@ -80,7 +77,7 @@ func (j *judge) remarkOnState(at checkpoint) {
 	j.remarkOnEvents(at)
 	j.remarkOnEarlyJob(at.Reading, j.reference(at.run.Sequence, Quick))
 	if slices.ContainsFunc(at.run.Sequence, func(m Move) bool { return m.Role == RoleRestart && m.After > 0 }) {
-		j.tolerate(cleansUpAtStart)
+		j.tolerate(cleansUpAtStart, j.Steps[max(at.run.Extent()-1, 0)].Name)
 	}
 	if at.depth == Thorough {
 		j.noteExcuse(at.Reading, at.run.Sequence)

@@ -69,6 +69,8 @@ type Op struct {
 	IsStruck bool
 	// HasHungUp says that the caller has left a race, while the other side was waiting.
 	HasHungUp bool
+	// MustSucceed says that the request has succeeded in the same race without that hang-up.
+	MustSucceed bool
 	// FirstTry is the failed step that this step retries. It may be nil.
 	FirstTry *Op
 	// IsLastTry says that the faults are over, and that the client has stopped trying.
@@ -80,8 +82,9 @@ type Op struct {
 
 	// Reading is what a read or all reads have shown.
 	Reading *Reading
-	// Control is what a struck read has shown while the failed call failed outright. It may be nil.
-	Control *Reading
+	// IsCut says that the fault of a struck read has cut off the response to a call. Control is nil until such a read needs it.
+	IsCut   bool
+	Control *Control
 	// IsProvisional says that a repair has followed this reading, such as a retry.
 	IsProvisional bool
 	// IsOtherView says that the reads have used the values of the first side, after a step has raced

@@ -30,6 +30,7 @@ const (
 	UpstreamFailed                   // TryLater: a dependency has failed.
 	Disconnected                     // Broken: the connection was refused or cut.
 	TimedOut                         // Broken: the client has given up waiting.
+	LostMark                         // Unknown: the body says that the request has failed.
 )
 
 // Class is all that a verdict may use of a status.
@@ -76,6 +77,11 @@ func (a *Answer) IsDeclined() bool { return !a.OK() && a.Outcome != Unknown && !
 // An error of unknown class may be a broken connection.
 func (a *Answer) IsServed() bool {
 	return !a.IsServerFailure() && (a.Outcome != Unknown || a.Problem != AnError)
+}
+
+// mayAskForRetry reports whether a failure asks for another try, or says nothing that rules this out.
+func (a *Answer) mayAskForRetry() bool {
+	return a.Outcome == TryLater || a.Outcome == Unknown && a.Reason != LostMark
 }
 
 // ShowsOutage reports whether the service has run out of something. Another server error may be

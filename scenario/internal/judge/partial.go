@@ -10,13 +10,20 @@ import (
 // IsComplete is the promise that a read does not pass off a part of its data as a success.
 const IsComplete Promise = "returns all its data or fails"
 
-// A fault can make a read succeed with less data. That is either a fallback, or the read has missed an error. A fallback
-// does not depend on how far the call has come. So a control sends the read again while that call fails outright.
+// Control is what a read has shown in another run, in which a call has failed outright instead of being cut off.
+//
+// A cut response can make a read succeed with less data. That is either a fallback, or the read has missed an error.
+// A fallback does not depend on how far the call has come.
+type Control struct {
+	Reading *Reading // after that one call has failed
+	// Repeat is the response to the same read while each call at that site fails. It matters if the service repeats the call.
+	Repeat *Answer
+}
 
 // readsAreWhole judges a read that has succeeded with a part of its data. Without a control, it asks for one.
 func (j *judge) readsAreWhole() *Failure {
 	read := first(opsOf(j.history.Groups).with(RoleRead), (*Op).isStruck)
-	if read == nil || read.Overlap != nil || !read.Answer.OK() || j.history.HasFileError {
+	if read == nil || !read.IsCut || !read.Answer.OK() || j.history.HasFileError {
 		return nil
 	}
 	end := j.runBefore(read).Sequence
@@ -24,20 +31,17 @@ func (j *judge) readsAreWhole() *Failure {
 		return nil
 	}
 	wrong := j.diff(read.Reading, end)
-	if !isUnmarkedPart(wrong) {
+	if len(wrong) == 0 || slices.ContainsFunc(wrong, j.tellsClient) {
 		return nil
 	}
-	control := read.Control
-	if j.verdict.NeedsControl = control == nil; control == nil {
+	if j.verdict.NeedsControl = read.Control == nil; read.Control == nil {
 		return nil
 	}
-	if j.matches(control, j.reference(end, Thorough), stage{state: read.Reading.State}) {
+	other := j.contrastWith(read, end)
+	if other == "" {
 		return nil
 	}
-	name, other := read.Answer.Request, "has another response"
-	if got := control.Answers[read.Index]; !got.OK() {
-		other = "gets " + got.brief()
-	}
+	name := read.Answer.Request
 	message := fmt.Sprintf("%s succeeds with a part of its data after a failed call%s\n"+
 		"that is no fallback: if the call fails outright, the read %s\n"+
 		"check each error of that call, such as rows.Err(), and fail the read or cut its connection",
@@ -46,12 +50,30 @@ func (j *judge) readsAreWhole() *Failure {
 	return f.about(read.Reading, wrong).headed("%s succeeds with a part of its data", shortRead(name))
 }
 
-// isUnmarkedPart reports whether a response lacks data, and has no field that tells the client so. A number may be a count
-// of that data.
-func isUnmarkedPart(wrong []state.Difference) bool {
-	isMark := func(d state.Difference) bool {
-		got, want, areNumbers := d.Numbers()
-		return !d.IsPart() && (!areNumbers || got > want)
+// contrastWith says what the control has done instead of giving the read's response. It returns "" if that response can be a
+// fallback.
+func (j *judge) contrastWith(read *Op, end Sequence) string {
+	control := read.Control
+	switch got := control.Reading.Answers[read.Index]; {
+	case !got.OK():
+		return "gets " + got.brief()
+	case j.matches(control.Reading, j.reference(end, Thorough), stage{state: read.Reading.State}):
+		return ""
+	case !j.fits(control.Reading, end, Thorough):
+		return "has another response"
+	case !control.Repeat.OK(): // The service has made up for the single failure.
+		return "gets " + control.Repeat.brief()
 	}
-	return slices.ContainsFunc(wrong, state.Difference.IsPart) && !slices.ContainsFunc(wrong, isMark)
+	return ""
+}
+
+// tellsClient reports whether a difference can be a sign that the response is incomplete. Less data is no such sign.
+// Neither is a value that the steps change too, such as "has more" or an average, because it follows from the data.
+func (j *judge) tellsClient(d state.Difference) bool {
+	if got, want, areNumbers := d.Numbers(); d.IsPart() || areNumbers && got < want {
+		return false
+	}
+	extra, _ := d.Unmatched()
+	isMember := extra == 0 && !d.Field.InList() && d.Field != state.Field{Read: d.Field.Read}
+	return !isMember || !slices.ContainsFunc(j.Steps, func(s Step) bool { return slices.Contains(s.Effects, d.Field) })
 }

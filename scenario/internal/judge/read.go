@@ -53,7 +53,7 @@ func (j *judge) explainRead(r singleRead) *Failure {
 	case r.IsStruck && !got.OK(), j.showsKnownState(r, Quick):
 		return nil
 	case got.Outcome == Broken, got.Outcome == TryLater: // The response shows no state.
-		return j.failureOnlyInRace(got)
+		return j.failureOnlyInRace(r.Op)
 	case j.showsKnownState(r, Thorough), j.excusesEmptyRead(r), got.OK() && j.excusesRead(r):
 		return nil
 	}

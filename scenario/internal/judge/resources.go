@@ -67,6 +67,8 @@ type Load struct {
 	MayStarve bool
 	// IsAfterFault says that the repeats try to confirm a leak that one fault has shown.
 	IsAfterFault bool
+	// IsStillDue says that all repeats have failed. So a later server error must be what a plain repeat gets.
+	IsStillDue bool
 
 	// Samples has a count before the first repeat, and after each repeat. Jobs are only counted twice.
 	Samples []Held
@@ -137,6 +139,8 @@ func (j *judge) checkLoad(l *Load) *Failure {
 				j.tolerate(unconfirmedLeak, h.Line, leakTexts[h.Resource].name)
 			}
 		}
+		return nil
+	case l.Stuck.Outcome == Broken && !l.Stuck.ShowsOutage() && j.isUsualForRepeat(l.Stuck): // such as for a duplicate key
 		return nil
 	case l.Stuck.Reason == RateLimited, j.isUsualForRepeat(l.Stuck):
 		j.tolerate(quota, l.Stuck.Request, l.Stuck.brief())

@@ -82,27 +82,35 @@ func (j *judge) explainOutcome(op *Op) *Failure {
 		j.tolerate(askedToRetry, j.history.Name, got.brief())
 		return nil
 	}
-	return j.failureOnlyInRace(got)
+	return j.failureOnlyInRace(op)
 }
 
-func (a *Answer) isFinalRefusal() bool { return a.Outcome == Refused || a.Outcome == SignedOut }
+func (a *Answer) isFinalRefusal() bool {
+	return a.Outcome == Refused || a.Outcome == SignedOut || a.Reason == LostMark
+}
 
 // failureOnlyInRace judges a failed request that succeeds in every order.
-func (j *judge) failureOnlyInRace(got *Answer) *Failure {
-	h := j.history
+func (j *judge) failureOnlyInRace(op *Op) *Failure {
+	h, got := j.history, op.Answer
 	if got.IsMissing() {
 		return inRace(unanswered(got, "the last requests were "+h.Name))
 	}
-	if got.Outcome == TryLater || got.Outcome == Unknown || j.isAccepted(got) {
+	if got.mayAskForRetry() && !op.MustSucceed || j.isAccepted(got) {
 		j.tolerate(askedToRetry, h.Name, got.brief())
 		return nil
 	}
 	promise, what := GetNoError, "a server error"
-	if got.Outcome != Broken {
+	switch {
+	case got.isFinalRefusal():
 		promise, what = GetSerialResponses, "a final refusal"
+	case got.Outcome != Broken:
+		what = "an error"
 	}
-	f := j.blameResponse(got, promise, fmt.Sprintf("get %s, unlike in either order\n%s got %v\n"+
-		"if the client should try again, respond with 409 or 503, or with the gRPC code Aborted", what, got.Request, got))
+	text := fmt.Sprintf("get %s, unlike in either order\n%s got %v", what, got.Request, got)
+	if !op.MustSucceed {
+		text += "\nif the client should try again, respond with 409 or 503, or with the gRPC code Aborted"
+	}
+	f := j.blameResponse(got, promise, text)
 	if len(h.race().with(RoleStep)) < 2 && promise == GetNoError { // Other races can make the same error last.
 		f.Steps, f.Job, f.Outage = nil, "", outageOf(got)
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/scenario/internal/state"
 )
 
 // tolerance is a deviation from the three rules that a correct service can show.
@@ -167,7 +168,7 @@ var tolerances = [...]struct {
 		format:   "%s can find nothing while %s runs, and gets a server error before that step",
 	},
 	fallback: {
-		what:     "A fault makes a read succeed with a wrong response. If that response only lacks data, it is the same when the call fails outright.",
+		what:     "A fault makes a read succeed with a wrong response. After a cut response, the read says so, or responds alike when that call fails outright.",
 		reason:   "That may be a fallback.",
 		severity: Warning,
 		format:   "a fault can make %s succeed with a wrong response: %v",
@@ -187,7 +188,7 @@ var tolerances = [...]struct {
 		format:   "%s can end like neither of their orders, until the job runs again",
 	},
 	jobSkipsARun: {
-		what:     "A failed call of a rare job changes the state, and repeats no item. Or a shutdown cuts one run of a job short.",
+		what:     "A failed call of a rare job changes the state, and repeats no item.",
 		reason:   "A daily report may skip a run, or send an alert.",
 		severity: Warning,
 		format:   "an interrupted job changes the state, even after that job's next run: %v",
@@ -228,7 +229,7 @@ var tolerances = [...]struct {
 		what:     "A restart long after a fault changes the state, as it does without that fault.",
 		reason:   "A start may clean up old items.",
 		severity: Warning,
-		format:   "a restart some minutes after the steps changes the state; that is right only if a start cleans up old items",
+		format:   "a restart some minutes after %s changes the state; that is right only if a start cleans up old items",
 	},
 	timeMovesAtRestart: {
 		what:     "A restart changes a time that a step has set.",
@@ -240,7 +241,7 @@ var tolerances = [...]struct {
 		what:     "A file error does other harm than a runtime error or a hang.",
 		reason:   "Few services promise to survive a failing disk. `fault.BadCalls()` makes that promise.",
 		severity: Warning,
-		format: "the service mishandles an error of a file operation: %s; add fault.BadCalls() to " +
+		format: "the service mishandles an error of a file operation: %[2]s; add fault.BadCalls() to " +
 			"World.Faults to get each such error as a finding",
 	},
 
@@ -376,15 +377,32 @@ var tolerances = [...]struct {
 
 // Remark says that a history has needed a tolerance.
 type Remark struct {
-	Severity Severity
-	Text     string
-	Cause    string // is the same for all remarks on one tolerance
+	Severity  Severity
+	Text      string
+	Cause     string // is the same for all remarks on one tolerance
+	Subject   string // names what it is about, which is mostly a step or a read; may be empty
+	IsOfFault bool   // a fault is its reason
 }
 
-// tolerate records that the verdict relies on a tolerance. args fill in its format.
-func (j *judge) tolerate(t tolerance, args ...any) {
-	row := tolerances[t]
+// harmsOfFaults has the warnings that say how the service has dealt with a fault.
+var harmsOfFaults = []tolerance{fallback, jobSkipsARun, wrongUntilExpiry, fileError, circuitBreaker, unconfirmedLeak}
+
+// subjectOf returns the name that an argument of a tolerance stands for. A field stands for its read.
+func subjectOf(arg any) string {
+	switch v := arg.(type) {
+	case state.Field:
+		return v.Read
+	case state.Difference:
+		return v.Field.Read
+	}
+	return fmt.Sprint(arg)
+}
+
+// tolerate records that the verdict relies on a tolerance. Its subject and the further arguments fill in its format.
+func (j *judge) tolerate(t tolerance, subject any, more ...any) {
+	row, args := tolerances[t], append([]any{subject}, more...)
 	r := Remark{Severity: row.severity, Text: artifact.Visible(fmt.Sprintf(row.format, args...)), Cause: row.format}
+	r.Subject, r.IsOfFault = subjectOf(subject), slices.Contains(harmsOfFaults, t)
 	if !slices.Contains(j.verdict.Remarks, r) {
 		j.verdict.Remarks = append(j.verdict.Remarks, r)
 	}

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/scenario/internal/client"
-	"github.com/hmdsefi/faultline/scenario/internal/model"
 	"github.com/hmdsefi/faultline/scenario/internal/reference"
 	"github.com/hmdsefi/faultline/scenario/internal/script"
 )
@@ -15,10 +14,11 @@ import (
 // that only a leader may take. If a run fails, a later stage says so.
 func (l *learner) learnElection() error {
 	var longest time.Duration
+	var seen sightings
 	observe := func(v reference.Variation, first int) {
 		l.references.Observe(v, func(c *client.Client) {
 			c.Router.First = first
-			longest = max(longest, exploreSteps(c))
+			longest = max(longest, exploreSteps(c, &seen))
 		})
 	}
 	observe(reference.Variation{}, 0)
@@ -33,6 +33,7 @@ func (l *learner) learnElection() error {
 	if longest > 0 { // The time of an election is random, so the wait has a margin.
 		l.Election.Wait = min(3*longest+2*time.Second, longest+l.Settle).Round(time.Second)
 	}
+	l.dropBrokenReplicas(&seen)
 	return nil
 }
 
@@ -44,13 +45,13 @@ func hasReplicas(a *script.Action) bool { return a.API != nil && len(a.API.Repli
 
 // exploreSteps sends the steps right after the start, and adds their refusals to the model. It returns the age at which
 // the first election was over, or 0 if no step has waited for it.
-func exploreSteps(c *client.Client) (elected time.Duration) {
+func exploreSteps(c *client.Client, seen *sightings) (elected time.Duration) {
 	isStarting := true
 	for i, step := range c.Steps {
 		c.Router.Explores = hasReplicas(&step.Action) && !step.IsRefused
 		got := c.Send(i)
 		// A step that all replicas refuse for a while may wait for something else than a leader, such as a job.
-		isOfOtherCause := func(r model.Refusal) bool {
+		isOfOtherCause := func(r client.Refused) bool {
 			isClientError := r.Status >= http.StatusBadRequest && r.Status < http.StatusInternalServerError
 			return r.Status == got.Status || c.Router.HasWaited && (!isStarting || isClientError && i > 0)
 		}
@@ -62,9 +63,11 @@ func exploreSteps(c *client.Client) (elected time.Duration) {
 		}
 		for _, r := range c.Router.PassedOver {
 			if c.Router.Explores {
-				c.Model.Election.Add(r)
+				c.Model.Election.Add(r.Refusal)
+				seen.refusals = append(seen.refusals, refusedStep{r, i})
 			}
 		}
+		seen.accepted = append(seen.accepted, stepAt{i, c.Router.Latest})
 		switch isStarting = isStarting && (step.Prepares || step.Stream != nil); {
 		case isStarting:
 			c.PauseAfter(i)

@@ -63,7 +63,7 @@ func (l *learner) try(v reference.Variation, play func(*client.Client)) (*run.Re
 		return x, nil
 	}
 	failure := judge.FailedReference(text)
-	l.FailedOnce = cmp.Or(l.FailedOnce, failure)
+	l.keepFailure(failure)
 	if v.Number == 0 { // All trials have this seed.
 		return x, failure
 	}
@@ -72,6 +72,13 @@ func (l *learner) try(v reference.Variation, play func(*client.Client)) (*run.Re
 		return x, failure
 	}
 	return x, nil
+}
+
+// keepFailure leaves the failure of a run for the search to report.
+func (l *learner) keepFailure(f *judge.Failure) {
+	if !slices.ContainsFunc(l.FailedOnce, func(known *judge.Failure) bool { return known.Message == f.Message }) {
+		l.FailedOnce = append(l.FailedOnce, f)
+	}
 }
 
 // learnReads finds out what a state consists of: the replicas that Go functions can reach, and the
@@ -255,7 +262,8 @@ func (l *learner) learnMask() (dependsOnReads bool) {
 		v := reference.Variation{Number: reference.ModelRuns + 1, IsShifted: true}
 		other := l.references.Sample(judge.FirstSteps(n), v, judge.Usual, w.LengthWithSpare())
 		if failure := other.Check(&l.Spec, judge.FirstSteps(n)); failure != nil {
-			l.FailedOnce, v.Number = cmp.Or(l.FailedOnce, failure), v.Number+otherSeed
+			l.keepFailure(failure)
+			v.Number += otherSeed
 			other = l.references.Sample(judge.FirstSteps(n), v, judge.Usual, w.LengthWithSpare())
 			if other.Check(&l.Spec, judge.FirstSteps(n)) != nil {
 				l.Failure = failure
@@ -321,5 +329,6 @@ func (l *learner) checkSecondReplica() error {
 		return nil
 	}
 	return refusalError(&steps[first].Action, got, "from the second replica, without any fault; "+
-		"correct that replica's address, and let the replicas share their sessions", x)
+		"correct that replica's address, and let the replicas share their sessions; "+
+		"a follower that never takes over must refuse with a redirect, or with a status such as 421", x)
 }

@@ -105,9 +105,11 @@ func (l *learner) learnDeadlines(step int, later []int) {
 		isAtOnce := first.age < script.HandshakeTime
 		switch {
 		case first.End == nil:
+			events := first.events
 			sendSlowly(c, later)
-			known.Lasts, known.BreaksWhenOld = first.age, first.End != nil && !first.End.OK()
-		case isAtOnce, first.endsWithEvent && !expiresAgain(c, step, first.age): // The stream is complete.
+			// A connection that still delivers an event has met no deadline, however it ends then.
+			known.Lasts, known.BreaksWhenOld = first.age, first.End != nil && !first.End.OK() && first.events == events
+		case isAtOnce, first.endsWithEvent() && !expiresAgain(c, step, first.age): // The stream is complete.
 			known.Lasts = system.LongestPeriod
 		default:
 			known.Lasts = first.age / 2 // A deadline may be random.
@@ -124,26 +126,31 @@ func expiresAgain(c *client.Client, step int, age time.Duration) bool {
 // idleConnection is a connection after a wait without steps.
 type idleConnection struct {
 	*script.Connection
-	age           time.Duration // at its end, or else after the wait
-	endsWithEvent bool
+	age time.Duration // at its end, or else after the wait
+
+	// These fields leave out heartbeats, and follow the connection after the wait too.
+	events    int
+	lastEvent time.Time
 }
 
+func (c *idleConnection) endsWithEvent() bool { return c.EndedAt.Sub(c.lastEvent) < system.Moment }
+
 // awaitEnd subscribes, and waits until the connection ends.
-func awaitEnd(c *client.Client, step int, within system.Limit) idleConnection {
-	var lastEvent time.Time
-	conn := c.Steps[step].Stream.Connect(c.System, &script.Call{Session: c.Session}, "", func(_ *script.Connection, e feed.Event) {
+func awaitEnd(c *client.Client, step int, within system.Limit) *idleConnection {
+	conn := new(idleConnection)
+	conn.Connection = c.Steps[step].Stream.Connect(c.System, &script.Call{Session: c.Session}, "", func(_ *script.Connection, e feed.Event) {
 		now := time.Now()
 		system.InSimulator(func() {
 			if !c.Model.Steps[step].Stream.IsHeartbeat(e) {
-				lastEvent = now
+				conn.events, conn.lastEvent = conn.events+1, now
 			}
 		})
 	})
 	c.System.Poll(within, func() bool { return conn.End != nil })
-	if conn.End == nil {
-		return idleConnection{Connection: conn, age: time.Since(conn.Began)}
+	if conn.age = time.Since(conn.Began); conn.End != nil {
+		conn.age = conn.EndedAt.Sub(conn.Began)
 	}
-	return idleConnection{conn, conn.EndedAt.Sub(conn.Began), conn.EndedAt.Sub(lastEvent) < system.Moment}
+	return conn
 }
 
 // delayByStreams restarts the servers again without subscribers, and returns how much faster that is.

@@ -34,6 +34,7 @@ func (l *learner) learnTraffic() error {
 			l.surveyReads(c, survey, i+1)
 		}
 		system.InSimulator(survey.End)
+		l.ReplicasTalk = c.System.ReplicasTalk()
 		c.HasGivenUp = true // So the count has the handlers of lasting streams too.
 		l.HeldAtRest, l.Servers = c.KeptFor(system.Moment), c.System.StoppableServers()
 		if l.FailedRestart != nil { // Each shutdown would fail in the same way.

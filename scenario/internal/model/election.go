@@ -23,13 +23,19 @@ type Refusal struct {
 	Took   time.Duration // the longest time until such a response
 }
 
-func (r Refusal) hasTextOf(other Refusal) bool {
+// IsServerErrorOfStep reports whether the refusal could also come from a replica that has failed at a step.
+func (r Refusal) IsServerErrorOfStep() bool {
+	return r.Read == "" && r.Status >= http.StatusInternalServerError
+}
+
+// HasTextOf reports whether two refusals differ only in their times.
+func (r Refusal) HasTextOf(other Refusal) bool {
 	return r.Read == other.Read && r.Status == other.Status && r.Words == other.Words
 }
 
 // Add remembers a refusal.
 func (e *Election) Add(r Refusal) {
-	if i := slices.IndexFunc(e.Refusals, r.hasTextOf); i >= 0 {
+	if i := slices.IndexFunc(e.Refusals, r.HasTextOf); i >= 0 {
 		e.Refusals[i].Took = max(e.Refusals[i].Took, r.Took)
 	} else {
 		e.Refusals = append(e.Refusals, r)
@@ -40,11 +46,11 @@ func (e *Election) Add(r Refusal) {
 // A step that gets a slow server error may have had an effect, because a leader may use the words of a follower after it
 // has tried in vain to commit that step.
 func (e *Election) Match(r Refusal) (isKnown, hasNoEffect bool) {
-	i := slices.IndexFunc(e.Refusals, r.hasTextOf)
+	i := slices.IndexFunc(e.Refusals, r.HasTextOf)
 	if i < 0 {
 		return false, false
 	}
-	return true, r.Read != "" || r.Status < http.StatusInternalServerError || r.Took < e.Refusals[i].Took+Promptly
+	return true, !r.IsServerErrorOfStep() || r.Took < e.Refusals[i].Took+Promptly
 }
 
 // Promptly is the time within which a response arrives if its handler waits for nothing.
@@ -58,6 +64,14 @@ func (m *Model) limitsOfReplicas() (lines []string) {
 	if m.HasReplicas && len(m.Rules) > 0 {
 		lines = append(lines, "not judged: reads during a partition or a failover; "+
 			"the package github.com/hmdsefi/faultline/workload checks those")
+		if m.ReplicasTalk && len(m.Election.Refusals) == 0 {
+			lines = append(lines, "not tried: steps on both sides of a partition, because the replicas talk to each other "+
+				"and none refuses a step; so two leaders go unseen")
+		}
+		if len(m.ChangeLate) > 0 {
+			lines = append(lines, "not judged: server errors and results of the steps after a failover, "+
+				"because time changes the state; those steps only must not hang or get 503")
+		}
 	}
 	var statuses, reads []string
 	for _, r := range m.Election.Refusals {
@@ -71,5 +85,6 @@ func (m *Model) limitsOfReplicas() (lines []string) {
 	return append(lines, NonEmpty(
 		ListOf("a step goes on to the next replica after these responses, which some replica gives without any fault", distinct(statuses)),
 		ListOf("not compared between the replicas, because only some replicas serve them", distinct(reads)),
+		ListOf("these servers get no failovers and restart together, because their arguments differ and no request treats them as replicas", m.NoReplicas),
 	)...)
 }

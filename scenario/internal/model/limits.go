@@ -1,12 +1,14 @@
 package model
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/scenario/internal/judge"
 	"github.com/hmdsefi/faultline/scenario/internal/script"
 	"github.com/hmdsefi/faultline/scenario/internal/state"
@@ -35,7 +37,7 @@ func (m *Model) Limits(impossible []string) []string {
 		ListOf("Allow names fields that no run without faults has", m.UnknownFields),
 		ListOf("SIGTERM counts as a kill for these programs, because they do not handle it", m.serversWithoutHandler()),
 	)
-	lines = slices.Concat(lines, m.limitsOfStreams(), m.limitsOfReplicas())
+	lines = slices.Concat(lines, m.limitsOfMarks(), m.limitsOfRealTime(), m.limitsOfStreams(), m.limitsOfReplicas())
 	if m.FailedRestart != nil {
 		lines = append(lines, "not tried: shutdowns beside steps and jobs, and clean restarts, because a restart without faults fails")
 	}
@@ -51,6 +53,35 @@ func (m *Model) Limits(impossible []string) []string {
 	return lines
 }
 
+// limitsOfMarks says how a pass has told an error with status 200 from a success.
+func (m *Model) limitsOfMarks() []string {
+	var marked, unmarked []string
+	for i, step := range m.Scenario.Steps {
+		switch known := &m.Steps[i]; {
+		case len(known.Marks) > 0:
+			marked = append(marked, fmt.Sprintf("%s %q", step.Name, known.Marks.Deciding()))
+		case len(step.Saves) == 0 && len(state.ScalarsOf(known.Answer.Body)) > 0:
+			unmarked = append(unmarked, step.Name)
+		}
+	}
+	return NonEmpty(
+		ListOf("a step counts as failed if its response has other values for these marks", marked),
+		ListOf("an error in the body counts as a success for these steps, because their JSON has no mark", unmarked),
+	)
+}
+
+// limitsOfRealTime names the steps that a later step may overtake.
+func (m *Model) limitsOfRealTime() []string {
+	var names []string
+	for i, step := range m.Scenario.Steps {
+		if step.Stream == nil && !step.Prepares && (m.Steps[i].WorksLater() || m.Spec.Steps[i].HasReplicas) {
+			names = append(names, step.Name)
+		}
+	}
+	return NonEmpty(ListOf("not checked: that these steps are complete when they respond, "+
+		"because they have background work or may go to another replica", names))
+}
+
 // unseenJobs says that a watch has ended early. It returns "" if none has.
 func (m *Model) unseenJobs() string {
 	if m.WatchedFor == 0 {
@@ -60,21 +91,45 @@ func (m *Model) unseenJobs() string {
 }
 
 // Warnings says what the user should change. Everything else belongs to [Model.Limits].
-func (m *Model) Warnings() []string {
+func (m *Model) Warnings() []run.Remark {
 	blind, _ := m.idleReads()
-	return NonEmpty(
-		m.pollingWarning(),
-		m.shutdownWarning(),
-		ListOf("these programs handle SIGINT but not SIGTERM, so a deployment kills them; add syscall.SIGTERM", m.serversWithOnlyInterrupt()),
-		ListOf("a step changes these fields on only one replica; if they are no statistics, the other replica is stale",
-			slices.Compact(slices.Sorted(slices.Values(state.NamesOf(m.Spec.Local))))),
-		ListOf("the service ends these streams by itself, so they show no later step; "+
+	about := func(label string, requests []string) []run.Remark {
+		return WarningAt(m.Scenario.PlaceOf(cmp.Or(requests...)), ListOf(label, requests))
+	}
+	aboutFields := func(label string, fields []state.Field) []run.Remark {
+		names := slices.Compact(slices.Sorted(slices.Values(state.NamesOf(fields))))
+		return WarningAt(m.Scenario.PlaceOf(cmp.Or(fields...).Read), ListOf(label, names))
+	}
+	return slices.Concat(
+		WarningAt("", m.pollingWarning()),
+		WarningAt(m.signalHandler(), m.shutdownWarning()),
+		WarningAt("", ListOf("these programs handle SIGINT but not SIGTERM, so a deployment kills them; add syscall.SIGTERM",
+			m.serversWithOnlyInterrupt())),
+		aboutFields("a step changes these fields on only one replica; if they are no statistics, the other replica is stale", m.Spec.Local),
+		about("the service ends these streams by itself, so they show no later step; "+
 			"if that is intended, list them with Read", m.endingStreams()),
-		ListOf("no read can see these steps, so add a Read that shows them", m.unseenSteps()),
-		ListOf("these reads show nothing that can be compared, so let them return plain data that a step changes", blind),
-		ListOf("steps change these numbers and a clean restart resets them, so store them if they must be durable; "+
-			"they count as statistics and are not compared", state.NamesOf(m.Statistics)),
+		m.warnOfUnseenSteps(),
+		about("these reads show nothing that can be compared, so let them return plain data that a step changes", blind),
+		aboutFields("steps change these numbers and a clean restart resets them, so store them if they must be durable; "+
+			"they count as statistics and are not compared", m.Statistics),
 	)
+}
+
+// WarningAt returns a warning, or nothing if its text is empty. The place may be empty if the text names a line, or if
+// no line is to blame.
+func WarningAt(place, text string) []run.Remark {
+	if text == "" {
+		return nil
+	}
+	return []run.Remark{{Text: text, Example: run.Example{Place: place}}}
+}
+
+// signalHandler returns the first line that asks for SIGTERM, or "".
+func (m *Model) signalHandler() (line string) {
+	for _, s := range m.Servers {
+		line = cmp.Or(line, s.Handler)
+	}
+	return line
 }
 
 // pollsTooOften reports whether a watch has ended early in a service that has background work. The
@@ -95,14 +150,16 @@ func (m *Model) pollingWarning() string {
 	return strings.Join(NonEmpty(cause, ListOf("these timers did not race with the steps", m.Unraced)), "; ")
 }
 
-// unseenSteps returns the names of the steps that change nothing that is compared.
-func (m *Model) unseenSteps() (names []string) {
+// warnOfUnseenSteps names the steps that change nothing that is compared.
+func (m *Model) warnOfUnseenSteps() []run.Remark {
+	var names []string
+	var place string
 	for i, step := range m.Scenario.Steps {
 		if !step.Prepares && !step.IsRefused && step.Stream == nil && len(m.Spec.Steps[i].Effects) == 0 {
-			names = append(names, step.Name+script.RedirectOf(m.Steps[i].Answer))
+			names, place = append(names, step.Name+script.RedirectOf(m.Steps[i].Answer)), cmp.Or(place, step.Place)
 		}
 	}
-	return names
+	return WarningAt(place, ListOf("no read can see these steps, so add a Read that shows them", names))
 }
 
 // idleReads returns the reads that no step changes. A constant read still has values, which a fault must not change.

@@ -10,7 +10,7 @@ import (
 
 func TestWatchBesideAPollerIsAWarning(t *testing.T) {
 	m := &Model{Scenario: new(script.Scenario), WatchedFor: time.Minute, WatchCut: NeverIdle, HasTimers: true}
-	if got := m.Warnings(); len(got) != 1 || !strings.Contains(got[0], "more than 1m0s may go unseen") {
-		t.Errorf("the warnings are %q", got)
+	if got := m.Warnings(); len(got) != 1 || !strings.Contains(got[0].Text, "more than 1m0s may go unseen") {
+		t.Errorf("the warnings are %v", got)
 	}
 }

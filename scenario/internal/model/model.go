@@ -3,6 +3,7 @@ package model
 import (
 	"cmp"
 	"errors"
+	"net/http"
 	"slices"
 	"time"
 
@@ -26,9 +27,9 @@ type Model struct {
 	HasChecks    bool             // the test has written checks too
 	HasSequences bool             // a service generates IDs, and can start them elsewhere
 
-	Failure       *judge.Failure // of a run without faults; then little else is known
-	FailedOnce    *judge.Failure // of the first such run that the model can do without; may be nil
-	FailedRestart *judge.Failure // of the run with clean restarts; then the search makes none
+	Failure       *judge.Failure   // of a run without faults; then little else is known
+	FailedOnce    []*judge.Failure // the distinct failures of such runs that the model can do without
+	FailedRestart *judge.Failure   // of the run with clean restarts; then the search makes none
 	Spec          judge.Spec
 	ReferenceWork map[string]SharedWork // by the key of a reference
 	Weight        int                   // see system.System.Weight
@@ -40,7 +41,9 @@ type Model struct {
 	SecondReplicas []string // for each read that is a Go function, the other node that it can reach
 	Routes         []string // the routes of fakes that have a list of their own, such as "pay.example.com/charges"
 	Starts         Starts
-	HasReplicas    bool // see system.System.Replicas
+	HasReplicas    bool     // see system.System.Replicas
+	ReplicasTalk   bool     // to each other, without any fault
+	NoReplicas     []string // the other servers that run one command with different arguments
 	Election       Election
 	HeldAtRest     judge.Held      // what the servers keep without any fault
 	ReusesStart    bool            // most runs begin from the disks of a first start
@@ -91,6 +94,11 @@ type Step struct {
 	FailsLate   bool          // a run fails long after it
 	Stream      Stream        // zero unless it subscribes
 	LeavesStale bool          // a cache, at least for a while
+}
+
+// WorksLater reports whether the step may leave some of its work for after its response.
+func (s *Step) WorksLater() bool {
+	return s.HasShortJob || s.RestsAfter > 0 || s.Answer.Status == http.StatusAccepted
 }
 
 // New returns a model that knows only the options of a test. leastFaults is the least length of the fault phase.

@@ -58,6 +58,9 @@ func (m *Model) limitsOfStreams() (lines []string) {
 		if known.RepeatsState {
 			lines = append(lines, "only the last event of "+s.Name+" was compared, because it sends its state periodically")
 		}
+		if known.BreaksWhenOld {
+			lines = append(lines, "an abrupt end of "+s.Name+" counts as a deadline, because a step breaks an old connection without an event")
+		}
 		if !known.OwnsSockets {
 			lines = append(lines, "no subscriber of "+s.Name+" has stopped reading, because it has no connection of its own to a server")
 		}

@@ -6,6 +6,7 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/scenario/internal/judge"
 	"github.com/hmdsefi/faultline/scenario/internal/model"
+	"github.com/hmdsefi/faultline/scenario/internal/script"
 	"github.com/hmdsefi/faultline/scenario/internal/system"
 	"github.com/hmdsefi/faultline/scenario/internal/trial"
 )
@@ -22,10 +23,20 @@ func FailedWatches(m *model.Model) (trials []*trial.Trial) {
 	return trials
 }
 
-// FailedReferences returns the trial that reports a failed run without faults, if the model could do without that run.
-func FailedReferences(m *model.Model) []*trial.Trial {
-	const name = "a run without faults"
-	return []*trial.Trial{{Name: name, Key: kernel.KeyOf(name), IsCovered: m.FailedOnce == nil}}
+// FailedReferences returns a trial for each failed run without faults that the model could do without. A pin needs the first
+// trial even if no such run has failed.
+func FailedReferences(m *model.Model) (trials []*trial.Trial) {
+	names := script.Numbering{}
+	for i := range max(len(m.FailedOnce), 1) {
+		name := names.Next("a run without faults")
+		t := &trial.Trial{Name: name, Key: kernel.KeyOf(name), IsCovered: len(m.FailedOnce) == 0}
+		if !t.IsCovered {
+			t.Failure = m.FailedOnce[i]
+			t.Restarts = m.FailedRestart != nil && m.FailedRestart.Message == t.Failure.Message
+		}
+		trials = append(trials, t)
+	}
+	return trials
 }
 
 // StepsAfterReads returns a trial for each step, in which the reads fill the caches first.

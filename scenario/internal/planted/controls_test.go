@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/faultline"
 	"github.com/hmdsefi/faultline/scenario"
 )
 
@@ -85,12 +86,15 @@ func TestOldConnectionClosesTheNew(t *testing.T) {
 	s.check(t)
 }
 
-func TestSharedCallEndsWithItsFirstCaller(t *testing.T) {
+func TestSharedCallEndsWithItsFirstCaller(t *testing.T) { sharedCall().check(t) }
+
+// sharedCall lets its requests share one call. With the bug, that call has the context of the first request.
+func sharedCall() service {
 	type call struct {
 		done chan struct{}
 		err  error
 	}
-	s := asksProvider(fault.HangUp, nil, `one gets 500 after a caller hangs up`)
+	s := asksProvider(fault.HangUp, nil, `one gets 503 after a caller hangs up`)
 	s.routes = func(a *app) {
 		var current *call
 		raise := a.count()
@@ -111,13 +115,13 @@ func TestSharedCallEndsWithItsFirstCaller(t *testing.T) {
 				close(c.done)
 			}
 			if <-c.done; c.err != nil {
-				w.WriteHeader(http.StatusInternalServerError)
+				w.WriteHeader(http.StatusServiceUnavailable)
 				return
 			}
 			raise()
 		})
 	}
-	s.check(t)
+	return s
 }
 
 // askWith makes a call to the provider that changes nothing there.
@@ -146,6 +150,37 @@ func TestEachErrorKeepsASlot(t *testing.T) {
 			}
 			if err != nil {
 				w.WriteHeader(http.StatusServiceUnavailable)
+				return
+			}
+			raise()
+		})
+	}
+	s.check(t)
+}
+
+// The service loses a slot only if both its tries fail. Without a slot, it responds with 500 at once.
+func TestSecondErrorKeepsASlot(t *testing.T) {
+	s := asksProvider(fault.TryLater, nil, `POST / stops the service when one of its calls keeps failing\s+POST / got 500`)
+	s.routes = func(a *app) {
+		raise, slots := a.count(), make(chan struct{}, 8)
+		a.HandleFunc("POST /", func(w http.ResponseWriter, r *http.Request) {
+			select {
+			case slots <- struct{}{}:
+			default:
+				w.WriteHeader(http.StatusInternalServerError)
+				return
+			}
+			var err error
+			for range 2 {
+				if err = askWith(r.Context()); err == nil {
+					break
+				}
+			}
+			if err == nil || !a.hasBug {
+				<-slots
+			}
+			if err != nil {
+				w.WriteHeader(http.StatusBadGateway)
 				return
 			}
 			raise()
@@ -189,7 +224,7 @@ func TestReadFailsWithStatus200(t *testing.T) {
 	}
 }
 
-// The fixed form lists only its own item if the provider fails in any way.
+// The read makes its call twice. The fixed form lists only its own item for a call that fails in any way.
 func TestListEndsEarly(t *testing.T) {
 	service{
 		faults: []fault.Kind{fault.CutAnswer},
@@ -203,11 +238,15 @@ func TestListEndsEarly(t *testing.T) {
 			posts := 0
 			a.change("POST /", func() { posts++ })
 			a.show("GET /", func() any {
-				terms, err := downloadLines("http://terms.example.com")
-				if err != nil && !a.hasBug {
-					terms = nil
+				page := object{"posts": posts}
+				for _, name := range []string{"terms", "rules"} {
+					lines, err := downloadLines("http://terms.example.com")
+					if err != nil && !a.hasBug {
+						lines = nil
+					}
+					page[name] = append(lines, "our own")
 				}
-				return object{"posts": posts, "terms": append(terms, "our own")}
+				return page
 			})
 		},
 		bug:   `GET / succeeds with a part of its data`,
@@ -264,6 +303,82 @@ func TestSnapshotDropsAField(t *testing.T) {
 		bug:              `a restart after the job of .* leaves name wrong`,
 		fixed:            `1 restart after a job`,
 	}.check(t)
+}
+
+func TestLaterSnapshotDropsAField(t *testing.T) {
+	service{
+		faults: shutdowns,
+		steps:  postAndGet,
+		routes: func(a *app) {
+			name, runs := load[string](), 0
+			a.change("POST /", func() {
+				name = "tea"
+				save(name)
+			})
+			a.show("GET /", func() any { return object{"name": name} })
+			every(6*time.Hour, func() {
+				a.locked(func() {
+					if runs++; runs > 1 && a.hasBug {
+						save("")
+					}
+				})
+			})
+		},
+		bug: `a restart after many runs of the jobs leaves name wrong`,
+	}.check(t)
+}
+
+// The stream ends without a goodbye, some seconds after the step. With the bug, a subscriber can miss its last event.
+func TestAbruptEndIsNoDeadline(t *testing.T) {
+	s := doorbell(false, false, `GET /events and POST / at once`)
+	s.routes = func(a *app) {
+		hasRung, bell := false, make(chan struct{})
+		a.change("POST /", func() {
+			close(bell)
+			hasRung, bell = true, make(chan struct{})
+		})
+		a.show("GET /", func() any { return object{"rung": hasRung} })
+		a.HandleFunc("GET /events", func(w http.ResponseWriter, r *http.Request) {
+			var isOver bool
+			var next chan struct{}
+			a.locked(func() { isOver = hasRung })
+			a.locked(func() { isOver, next = isOver || hasRung && !a.hasBug, bell })
+			if _ = http.NewResponseController(w).Flush(); !isOver {
+				select {
+				case <-next:
+				case <-r.Context().Done():
+					return
+				}
+			}
+			time.Sleep(3 * time.Second)
+			_, _ = fmt.Fprintln(w, "ring")
+			_ = http.NewResponseController(w).Flush()
+			panic(http.ErrAbortHandler)
+		})
+	}
+	s.check(t)
+}
+
+// Two runs without faults fail in different ways, and their repeats with other seeds pass.
+func TestEachFailedReferenceIsReported(t *testing.T) {
+	if searchesCluster(t, 1, func(w *faultline.World, s *scenario.Scenario, _ bool) {
+		w.Faults(nil)
+		problem := map[uint64]string{2: "the clock is wrong", 4: "the draw is unlucky"}[w.Sim().Seed()]
+		addServer(w, "app", func(a *app) {
+			raise := a.count()
+			a.HandleFunc("POST /", func(http.ResponseWriter, *http.Request) {
+				if raise(); problem != "" {
+					time.AfterFunc(time.Second, func() { panic(problem) })
+				}
+			})
+		})
+		postAndGet(s, s.HTTP("http://app"))
+	}) {
+		return
+	}
+	for _, sites := range []string{"all", "off"} {
+		expect(t, "bug", `(?s)the clock is wrong.*the draw is unlucky|the draw is unlucky.*the clock is wrong`, "FAULTLINE_SITES="+sites)
+	}
 }
 
 func TestJobLosesItsWorkAtAShutdown(t *testing.T) {

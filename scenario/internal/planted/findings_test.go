@@ -2,6 +2,7 @@ package planted
 
 import (
 	"bufio"
+	"cmp"
 	"errors"
 	"fmt"
 	"log"
@@ -275,4 +276,40 @@ func TestProgramThatNeverSyncsIsOneFinding(t *testing.T) {
 		needsWholeSearch: true,
 		bug:              `also: .*was not synced(?s:.*): 1 finding in`,
 	}.expectBug(t)
+}
+
+// A kill in the background work of the step breaks the page. Its entry must not cover a kill during a request.
+func TestOutageSaysThatNoRequestWasDisturbed(t *testing.T) {
+	s := service{
+		faults: kills,
+		steps:  postAndGet,
+		routes: func(a *app) {
+			a.change("POST /", func() {
+				save("posted")
+				time.AfterFunc(time.Second, func() {
+					a.locked(func() {
+						save("busy")
+						save("posted")
+					})
+				})
+			})
+			a.HandleFunc("GET /", func(w http.ResponseWriter, _ *http.Request) {
+				a.Lock()
+				defer a.Unlock()
+				if load[string]() == "busy" {
+					w.WriteHeader(http.StatusInternalServerError)
+				}
+				_, _ = fmt.Fprint(w, load[string]())
+			})
+		},
+	}
+	if s.searchesHere(t) {
+		return
+	}
+	dir := t.TempDir()
+	expect(t, "bug", `GET / still fails`, "FAULTLINE_ARTIFACTS="+dir)
+	lists, _ := filepath.Glob(filepath.Join(dir, "*", "*", "recheck.json"))
+	if list, err := os.ReadFile(cmp.Or(lists...)); !strings.Contains(string(list), `during \"work without a request\"`) {
+		t.Errorf("the causes do not say what was disturbed (error %v):\n%.2000s", err, list)
+	}
 }

@@ -93,7 +93,8 @@ func expect(t *testing.T, form, pattern string, settings ...string) string {
 func (s service) search(t *testing.T, hasBug bool) {
 	scenario.Run(t, faultline.Options{Seeds: 1}, func(w *faultline.World, sc *scenario.Scenario) {
 		if !s.hasDefaultFaults {
-			w.Faults(append(fault.Default(), fault.BadHTTPCalls()...).Only(s.faults...))
+			rules := append(fault.Default(), fault.BadHTTPCalls()...)
+			w.Faults(append(rules, fault.BadCalls().Only(fault.FileError)...).Only(s.faults...))
 		}
 		if hasBug && s.script != nil {
 			w.Script(s.script...)

@@ -1,14 +1,18 @@
 package planted
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net/http"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
+	"strings"
 	"testing"
 
+	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/recheck"
 	"github.com/hmdsefi/faultline/scenario"
 )
@@ -54,7 +58,7 @@ func TestRecheckTellsAFixFromAnEdit(t *testing.T) {
 	list, err := recheck.Read(lists[0])
 	must(err)
 	// The form and the variable stand for another program.
-	list.Program = &recheck.Program{Binary: "another", Variables: map[string]string{"EDIT": ""}}
+	list.Program.Binary, list.Program.Variables = "another", map[string]string{"EDIT": ""}
 	must(list.Write(lists[0]))
 	for _, c := range []struct{ form, edit, want string }{
 		{"bug", "1", `1: still there: it fails in another run.*\n.*the failure is: two POST / at once .*, at recheck_test.go`},
@@ -65,6 +69,37 @@ func TestRecheckTellsAFixFromAnEdit(t *testing.T) {
 		if (err != nil) != (c.form == "bug") || !regexp.MustCompile(c.want).Match(output) {
 			t.Errorf("%+v has ended with the error %v:\n%s", c, err, output)
 		}
+	}
+
+	evidence, _ := filepath.Glob(filepath.Join(dir, "*", "*", "*", recheck.EvidenceFile))
+	if own, err := recheck.Read(cmp.Or(evidence...)); err != nil || own.Program.Tests == "" || own.Findings[0].Place == "" ||
+		!slices.Contains(own.Findings[0].Means, `the operation "POST /"`) {
+		t.Errorf("the evidence of the artifact is %+v, with the error %v", own, err)
+	}
+
+	list.Program = nil // as in an earlier release
+	must(list.Write(lists[0]))
+	output, _ = accepting(t, "", "fixed", "FAULTLINE_RECHECK="+lists[0]).CombinedOutput()
+	if !strings.Contains(string(output), "1: unclear: its runs pass, but its record lacks the evidence") {
+		t.Errorf("a list without evidence gets another verdict:\n%s", output)
+	}
+}
+
+// The bug stays in both cases, and the test only loses the rule that has shown it.
+func TestRecheckMissesTheRuleOfAFinding(t *testing.T) {
+	for name, s := range map[string]service{"hang-up": sharedCall(), "file errors": droppedFileError()} {
+		t.Run(name, func(t *testing.T) {
+			if os.Getenv("RULE") == "gone" {
+				s.hasDefaultFaults, s.faults = s.faults[0] == fault.FileError, nil
+			}
+			if s.searchesHere(t) {
+				return
+			}
+			dir := t.TempDir()
+			expect(t, "bug", s.bug, "FAULTLINE_ARTIFACTS="+dir)
+			lists, _ := filepath.Glob(filepath.Join(dir, "*", "*", recheck.FileName))
+			expect(t, "bug", `1: unclear: .* no longer has a rule .*`+name, "FAULTLINE_RECHECK="+cmp.Or(lists...), "RULE=gone")
+		})
 	}
 }
 

@@ -92,6 +92,70 @@ func TestStepsFindTheLeader(t *testing.T) {
 	expect(t, "bug", `two POST / at once`, "FAULTLINE_KEEP_GOING=0")
 }
 
+// The second replica responds with 500 until it takes over from the first. With the bug, it never does.
+func TestBrokenReplicaIsNoFollower(t *testing.T) {
+	if searchesCluster(t, 1, func(w *faultline.World, s *scenario.Scenario, hasBug bool) {
+		w.Faults(nil)
+		serve := func(a *app, leads func() bool) {
+			raise := a.count()
+			a.HandleFunc("POST /", func(w http.ResponseWriter, _ *http.Request) {
+				if !leads() {
+					w.WriteHeader(http.StatusInternalServerError)
+					return
+				}
+				raise()
+			})
+		}
+		addServer(w, "left", func(a *app) { serve(a, func() bool { return true }) })
+		addServer(w, "right", func(a *app) {
+			serve(a, func() bool { _, err := ask("GET", "http://left"); return err != nil && !hasBug })
+			a.Handle("GET /{$}", http.RedirectHandler("http://left/", http.StatusTemporaryRedirect))
+		})
+		postAndGet(s, s.HTTP("http://left", "http://right"))
+	}) {
+		return
+	}
+	expect(t, "fixed", `next replica after these responses.*: 500`)
+	expect(t, "bug", `POST / gets 500 .* from the second replica`)
+}
+
+// The leader logs each step, and uses the words of a follower if it cannot reach its peer. That is no bug.
+func TestLeaderFailsLikeAFollower(t *testing.T) {
+	if searchesCluster(t, 40, func(w *faultline.World, s *scenario.Scenario, _ bool) {
+		w.Faults(fault.Default().Only(fault.Kill))
+		for _, pair := range [][2]string{{"left", "right"}, {"right", "left"}} {
+			addServer(w, pair[0], func(a *app) { logAndAsk(a, pair[0] == "left", pair[1]) })
+		}
+		api := s.HTTP("http://left", "http://right")
+		api.Step("POST /", "")
+		api.Step("POST /", "")
+		api.Read("GET /")
+	}) {
+		return
+	}
+	expect(t, "fixed", `\d+ (of \d+ )?failovers`, "FAULTLINE_SITES=", "FAULTLINE_BUDGET=1ms")
+}
+
+// logAndAsk counts the steps on the leader, which refuses them until its election is over. A follower only redirects reads.
+func logAndAsk(a *app, leads bool, peer string) {
+	elected := time.Now().Add(3 * time.Second)
+	a.HandleFunc("GET /ping", func(http.ResponseWriter, *http.Request) {})
+	a.HandleFunc("POST /", func(w http.ResponseWriter, _ *http.Request) {
+		if leads && time.Now().After(elected) {
+			a.locked(func() { save(load[int]() + 1) })
+			if _, err := ask("GET", "http://"+peer+"/ping"); err == nil {
+				return
+			}
+		}
+		w.WriteHeader(http.StatusServiceUnavailable)
+	})
+	if leads {
+		a.show("GET /", func() any { return load[int]() })
+	} else {
+		a.Handle("GET /", http.RedirectHandler("http://"+peer+"/", http.StatusTemporaryRedirect))
+	}
+}
+
 // A single server refuses steps until an election that takes a random time is over.
 func TestElectionIsWaitedFor(t *testing.T) {
 	service{
@@ -190,7 +254,8 @@ func TestLastWriterWins(t *testing.T) {
 	}) {
 		return
 	}
-	expect(t, "fixed", `\d+ of \d+ failovers`, "FAULTLINE_SITES=", "FAULTLINE_BUDGET=1ms")
+	const limits = `(?s:.*)not checked: that these steps are complete when they respond(?s:.*)not tried: steps on both sides of a partition`
+	expect(t, "fixed", `\d+ of \d+ failovers`+limits, "FAULTLINE_SITES=", "FAULTLINE_BUDGET=1ms")
 }
 
 // gossipWith keeps a color with a logical clock, and sends both to a peer after each write and every five seconds.

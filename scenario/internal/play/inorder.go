@@ -1,6 +1,8 @@
 package play
 
 import (
+	"cmp"
+
 	"github.com/hmdsefi/faultline/scenario/internal/client"
 	"github.com/hmdsefi/faultline/scenario/internal/model"
 	"github.com/hmdsefi/faultline/scenario/internal/system"
@@ -16,7 +18,7 @@ func SendInOrder(p *Player, _ trial.Attempt) {
 	awaitEndOfFaults(p.Client)
 	p.Report(p.Model.Failure)
 	if p.System.Revision() < model.StrictRevision { // Such a failure has stood for all runs.
-		p.Report(p.Model.FailedOnce)
+		p.Report(cmp.Or(p.Model.FailedOnce...))
 	}
 }
 

@@ -17,8 +17,8 @@ const agingTime = 25 * time.Hour
 const longAgingTime = 32 * 24 * time.Hour
 
 // Idle waits until each timer has fired on data that is a day old, or a month old if that is cheap.
-// A panic fails the run by itself.
-func Idle(p *Player, _ trial.Attempt) {
+// A panic fails the run by itself. A restart then shows what the later runs of the jobs have rewritten.
+func Idle(p *Player, a trial.Attempt) {
 	s := p.System
 	time.Sleep(p.Model.Settle + system.Moment/3) // No poller is at work at so odd a time.
 	began, length, pending := s.Now(), agingTime, s.Timers()
@@ -46,7 +46,8 @@ func Idle(p *Player, _ trial.Attempt) {
 	if !p.count(&judge.Load{Subject: judge.AnyJob, Samples: []judge.Held{before, after}, Left: after}) {
 		return
 	}
-	p.look(p.Read, nil).IsProbe = true
+	state := p.look(p.Read, nil)
+	state.IsProbe = true
 	for _, t := range pending {
 		if t.Left > lasted {
 			p.Remark(judge.Warning, "%s never ran, because the service polls too often to wait for it", system.DescribeTimer(t))
@@ -54,5 +55,8 @@ func Idle(p *Player, _ trial.Attempt) {
 	}
 	if lasted < longAgingTime {
 		p.Remark(judge.Note, "the jobs ran for only %v after the last step, because a month of its timers costs too much", lasted.Round(time.Minute))
+	}
+	if p.Check() {
+		p.restartAfter(&judge.Rewrite{Job: "many runs of the jobs", Steps: a.Sequence(), Before: state.Reading})
 	}
 }

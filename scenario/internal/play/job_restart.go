@@ -14,7 +14,11 @@ func RestartAfterJob(p *Player, a trial.Attempt) {
 	if p.awaitEndOfJob(p.Model.Jobs[job.Index]).IsUnfinished { // The long run of the jobs judges that.
 		return
 	}
-	r := &judge.Rewrite{Job: p.Model.Jobs[job.Index].Name, Steps: a.Sequence(), Before: p.Read()}
+	p.restartAfter(&judge.Rewrite{Job: p.Model.Jobs[job.Index].Name, Steps: a.Sequence(), Before: p.Read()})
+}
+
+// restartAfter completes a rewrite that has the state before the restart, and adds it to the history.
+func (p *Player) restartAfter(r *judge.Rewrite) {
 	if !p.RestartWithoutRead() {
 		return
 	}

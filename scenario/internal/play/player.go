@@ -1,10 +1,12 @@
 package play
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 
 	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/scenario/internal/breach"
 	"github.com/hmdsefi/faultline/scenario/internal/client"
@@ -22,6 +24,8 @@ type Player struct {
 	Spec   *judge.Spec
 	record judge.History
 	Start  StartCheck
+	// ListedAt is the line of the test that has asked for this run, such as that of its first side. It may be empty.
+	ListedAt string
 
 	// These fields say how far the run has come.
 	next       int            // the first step that has not been sent
@@ -49,19 +53,23 @@ type Player struct {
 // Play makes a run. Every kind of run has these stages, and only disturb is its own.
 func (p *Player) Play(a trial.Attempt, disturb func(*Player, trial.Attempt)) {
 	p.record.Name = a.Name
+	if len(a.Sides) > 0 && a.Sides[0].Role == judge.RoleStep {
+		p.ListedAt = p.Steps[a.Sides[0].Index].Place
+	}
 	p.OnRenewal = p.recordRenewal
 	if !p.reach(a) {
 		return
 	}
-	disturb(p, a)
+	if disturb(p, a); p.IsControl {
+		p.recordControl()
+		return
+	}
 	switch {
-	case !p.Check(), a.Kind.EndsInAnyState:
+	case !p.Check(), a.Kind.EndsInAnyState, p.Control != nil:
 	case p.RepeatsFault:
 		p.confirmLeak()
 	case p.hangsUp:
 		p.settleHangUp()
-	case p.checksFallback:
-		p.failOutright()
 	default:
 		p.settle(a)
 		p.proveSubscribers(a)
@@ -69,7 +77,7 @@ func (p *Player) Play(a trial.Attempt, disturb func(*Player, trial.Attempt)) {
 		p.restart()
 	}
 	if p.hasPassed = p.Check(); p.verdict.NeedsControl {
-		p.FollowUps = append(p.FollowUps, Mode{checksFallback: true})
+		p.FollowUps = append(p.FollowUps, Mode{NeedsControl: true})
 	}
 }
 
@@ -148,7 +156,7 @@ func (p *Player) Report(f *judge.Failure) {
 // AddRemarks lets the summary name the tolerances that a verdict has needed.
 func (p *Player) AddRemarks(v judge.Verdict) {
 	for _, r := range v.Remarks {
-		system.InSimulator(func() { p.System.Programs.AddRemark(remarkOf(r)) })
+		system.InSimulator(func() { p.System.Programs.AddRemark(p.remarkOf(r)) })
 	}
 }
 
@@ -158,14 +166,19 @@ func (p *Player) AddLastRemarks(to *run.Tally) {
 		return
 	}
 	for _, r := range p.verdict.Remarks {
-		remark := remarkOf(r)
+		remark := p.remarkOf(r)
 		remark.Runs = 1
 		to.Remarks = run.AddRemark(to.Remarks, remark)
 	}
 }
 
-func remarkOf(r judge.Remark) run.Remark {
-	return run.Remark{Text: r.Text, Cause: r.Cause, IsNote: r.Severity == judge.Note}
+// remarkOf gives a remark the line of the test that lists its subject. Package findings may know a better line.
+func (p *Player) remarkOf(r judge.Remark) run.Remark {
+	remark := run.Remark{Text: r.Text, Cause: r.Cause, IsNote: r.Severity == judge.Note, IsOfFault: r.IsOfFault}
+	if !remark.IsNote {
+		remark.Example.Place = cmp.Or(p.PlaceOf(r.Subject), p.ListedAt)
+	}
+	return remark
 }
 
 // Remark says what the run could not try.
@@ -176,23 +189,28 @@ func (p *Player) Remark(severity judge.Severity, format string, args ...any) {
 
 // Mode says how a run confirms what an earlier run of the same schedule has suspected.
 type Mode struct {
-	IsPatient      bool // it waits in full, even for a service that polls
-	RepeatsFault   bool // see [Player.confirmLeak]
-	restartsFirst  bool // the restart comes before the remaining steps
-	hangsUp        bool // the caller of a held request leaves while its rival waits
-	checksFallback bool // see [Player.failOutright]
+	IsPatient         bool // it waits in full, even for a service that polls
+	RepeatsFault      bool // see [Player.confirmLeak]
+	restartsFirst     bool // the restart comes before the remaining steps
+	hangsUp           bool // the caller of a held request leaves while its rival waits
+	rivalHasSucceeded bool // in the run without that hang-up
+
+	// A mode that needs a control takes two runs. The control run has another fault, and sets Control for the second run.
+	NeedsControl, IsControl bool
+	Control                 *judge.Control
 }
 
 // FailsCallAgain reports whether the run makes a call fail again.
-func (m Mode) FailsCallAgain() bool { return m.RepeatsFault || m.checksFallback }
+func (m Mode) FailsCallAgain() bool { return m.RepeatsFault || m.IsControl }
 
 // Result returns what the search needs to know of a run. at may be nil.
 func (p *Player) Result(at *run.AtSites) (run.Scenario, run.References) {
 	references := run.References{SharedWork: model.SharedWork{}}
 	result := run.Scenario{HasHungUp: p.System.HasHungUp, HasSignaled: p.System.HasSignaled}
+	result.ToleratesFileErrors = p.System.TriesFileErrors && !p.System.Plan.IsScripted(fault.FileError)
 	if p.Failure != nil {
 		result.OtherJobs, result.StruckLine = p.Failure.OtherJobs, p.System.StruckLine()
-		result.Harmed = p.Failure.Harmed
+		result.Harmed, result.Racers = p.Failure.Harmed, p.namesOfRacers()
 	}
 	for _, key := range append(p.used, model.LearningKey) {
 		maps.Copy(references.SharedWork, p.Model.ReferenceWork[key])

@@ -1,7 +1,6 @@
 package play
 
 import (
-	"net/http"
 	"slices"
 	"time"
 
@@ -64,9 +63,8 @@ func (p *Player) hasCompleteLeader(a trial.Attempt) bool {
 	if s := p.SubscriberOf(leader); s != nil {
 		return s.IsConfirmed()
 	}
-	hasWork := known.HasShortJob || known.RestsAfter > 0 || known.Answer.Status == http.StatusAccepted
 	mayReplicate := p.Spec.Steps[leader.Index].HasReplicas || p.Spec.Steps[follower.Index].HasReplicas
-	return !hasWork && !mayReplicate
+	return !known.WorksLater() && !mayReplicate
 }
 
 // describeOverlap records how a read or a job has met its rival.
@@ -113,4 +111,19 @@ func (p *Player) repairRace() (hasActed bool) {
 		}
 	}
 	return hasActed
+}
+
+// namesOfRacers returns [run.Scenario.Racers]. It leaves out the reads, because many bugs can break one read.
+func (p *Player) namesOfRacers() (names []string) {
+	for _, r := range p.racers {
+		if r.Role == judge.RoleStep {
+			names = append(names, p.Steps[r.Index].Name)
+		} else if r.Role == judge.RoleJob {
+			names = append(names, p.Model.Jobs[r.Index].Name)
+		}
+	}
+	if len(names) == 0 && len(p.racers) > 0 {
+		return []string{p.record.Name}
+	}
+	return slices.Compact(names)
 }

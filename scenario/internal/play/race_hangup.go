@@ -62,14 +62,15 @@ func (p *Player) prepareHangUp(a trial.Attempt) (begin func()) {
 
 // followUpOnWait asks for the second run of a race. In that run, it records the hang-up.
 func (p *Player) followUpOnWait(a trial.Attempt) {
-	leader := p.racers[a.Leader]
+	leader, rival := p.racers[a.Leader], p.racers[1-a.Leader]
 	switch {
 	case p.hangsUp:
 		leader.IsStruck, leader.HasHungUp = true, true
+		rival.MustSucceed = p.rivalHasSucceeded
 		// The references have the values and the cookies of the lost response.
 		p.hasStopped = leader.Role == judge.RoleStep && p.Spec.Steps[leader.Index].Supplies
 	case p.rivalWaits:
-		p.FollowUps = append(p.FollowUps, Mode{hangsUp: true})
+		p.FollowUps = append(p.FollowUps, Mode{hangsUp: true, rivalHasSucceeded: rival.Got.OK()})
 	}
 }
 

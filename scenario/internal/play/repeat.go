@@ -65,6 +65,11 @@ func isTurnedAway(got *script.Answer) bool {
 	return got.ShowsOutage() || got.Reason == judge.RateLimited
 }
 
+// isStuck reports whether the response to a step shows that the service has not recovered from a load.
+func isStuck(load *judge.Load, got *script.Answer) bool {
+	return isTurnedAway(got) || load.IsStillDue && got.IsServerFailure()
+}
+
 func circumstanceOf(got *script.Answer) string {
 	if got.OK() {
 		return "when it is repeated"
@@ -81,7 +86,7 @@ func CheckRecovery(p *Player, a trial.Attempt, r *judge.Load, hasFailed bool) (p
 		}
 		r.Stuck = newFailureOfRead(p.Client)
 		if r.Stuck == nil && hasFailed && !a.Load.IsRead {
-			if got := a.Load.Send(p.Client); isTurnedAway(got) {
+			if got := a.Load.Send(p.Client); isStuck(r, got) {
 				r.Stuck = &got.Answer
 			}
 		}
@@ -121,12 +126,13 @@ func RepeatFailedCall(p *Player, a trial.Attempt) {
 	if send(); !goesOn() {
 		return
 	}
-	for n := 1; n < times && p.System.WhileCallFails(false, send) && goesOn(); n++ {
+	load := &judge.Load{Subject: a.Load.Name, Steps: a.Load.Steps, How: "when one of its calls keeps failing"}
+	for n := 1; n < times && p.System.WhileCallFails(true, send) && goesOn(); n++ {
+		load.IsStillDue = !got.OK() && (n == 1 || load.IsStillDue)
 		if got.Reason == judge.RateLimited {
 			time.Sleep(time.Second)
 		}
 	}
 	send() // A retry may have to repair a step that is half done.
-	load := &judge.Load{Subject: a.Load.Name, Steps: a.Load.Steps, How: "when one of its calls keeps failing"}
-	CheckRecovery(p, a, load, isTurnedAway(got))
+	CheckRecovery(p, a, load, isStuck(load, got))
 }

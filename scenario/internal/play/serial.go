@@ -35,10 +35,10 @@ func SendAfterAStart(p *Player, _ trial.Attempt) {
 
 // RepeatFailedReference sends the steps as a failed run without faults has sent them. If that run's failure does not come
 // again with its own story, the run reports it.
-func RepeatFailedReference(p *Player, _ trial.Attempt) {
+func RepeatFailedReference(p *Player, a trial.Attempt) {
 	for step := 0; step <= len(p.Steps); step++ {
 		time.Sleep(p.Model.Settle)
-		if p.SendReads(); p.Model.FailedRestart != nil {
+		if p.SendReads(); a.Restarts {
 			p.System.Restart()
 			time.Sleep(p.Model.Settle)
 		}
@@ -46,5 +46,5 @@ func RepeatFailedReference(p *Player, _ trial.Attempt) {
 			break
 		}
 	}
-	p.Report(p.Model.FailedOnce)
+	p.Report(a.Failure)
 }

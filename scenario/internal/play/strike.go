@@ -3,6 +3,7 @@ package play
 import (
 	"slices"
 
+	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/scenario/internal/judge"
 	"github.com/hmdsefi/faultline/scenario/internal/model"
 	"github.com/hmdsefi/faultline/scenario/internal/system"
@@ -20,6 +21,8 @@ func Strike(p *Player, a trial.Attempt) {
 	if got != nil {
 		got.Demand(p.Model.Reads[op.Index].Marks)
 		op.Answer, op.Reading = &got.Answer, p.ReadingOfOne(op.Index, got)
+		op.IsCut = p.System.HasFired(func(f fault.Fault, _ fault.Area) bool { return f.Kind == fault.CutAnswer })
+		op.Control = p.Control
 		return
 	}
 	j := p.Model.Jobs[op.Index]
@@ -31,14 +34,17 @@ func Strike(p *Player, a trial.Attempt) {
 	}
 }
 
-// failOutright sends the struck read again, while each call at the site of its fault fails without a result.
-func (p *Player) failOutright() {
-	read := p.record.Groups[len(p.record.Groups)-1][0]
-	var control *judge.Reading
-	p.System.Announce("sends the read again, while the same call fails outright")
-	if p.System.WhileCallFails(true, func() { control = p.RereadFrom(p.Session, read.Index) }) {
-		read.Control = control
+// recordControl ends a run in which a call of the struck read has failed outright.
+func (p *Player) recordControl() {
+	if !p.System.HasBrokenCall() {
+		return
 	}
+	read := p.record.Groups[len(p.record.Groups)-1][0]
+	p.System.WhileCallFails(true, func() {
+		repeat := p.Perform(read.Actor)
+		repeat.Demand(p.Model.Reads[read.Index].Marks)
+		p.Control = &judge.Control{Reading: read.Reading, Repeat: &repeat.Answer}
+	})
 }
 
 // awaitEndOfJob gives a job its own period for timeouts and retries, and at least an hour.

@@ -32,6 +32,7 @@ type Answer struct {
 	Mistake      string        // why the scenario cannot work with such an answer; may be empty
 	Advice       string        // for the case that the request fails without a fault; may be empty
 	LastResponse time.Duration // when a Go function had its last HTTP response before it lost a connection; may be 0
+	IsPassedOver bool          // a replica has turned the request away, and the client has sent it again
 	IsAsListed   bool          // the step has succeeded, or was refused if it is marked so
 }
 
@@ -120,12 +121,11 @@ func (a *Answer) Keep(saves []judge.Save) {
 	}
 }
 
-// Demand makes a success count as a failure if its body lacks a mark.
+// Demand makes a success count as a failure if its body has lost its marks.
 func (a *Answer) Demand(marks state.Marks) {
 	if name := marks.LostIn(a.Body); name != "" && a.OK() {
-		a.Outcome, a.Problem = judge.Unknown, fmt.Sprintf("a response without %q: %s", name, state.Show(marks[name]))
+		a.Class, a.Problem = lostMark, fmt.Sprintf("a response without %q: %s", name, state.Show(marks[name]))
 		a.Detail = state.Show(state.Parse(a.Body))
-		a.Saved, a.Supplies.Values = map[string]string{}, map[string]Value{}
 	}
 }
 

@@ -23,6 +23,7 @@ var (
 	disconnected   = judge.Class{Outcome: judge.Broken, Reason: judge.Disconnected}
 	TimedOut       = judge.Class{Outcome: judge.Broken, Reason: judge.TimedOut}
 	unknown        = judge.Class{Outcome: judge.Unknown}
+	lostMark       = judge.Class{Outcome: judge.Unknown, Reason: judge.LostMark}
 )
 
 // classOfStatus returns the class of a request that has failed with an HTTP status, or with 0 for no response.

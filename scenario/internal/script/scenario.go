@@ -32,7 +32,7 @@ type Scenario struct {
 }
 
 // Mention is a name that a line of the test has used.
-type Mention struct{ Name, place string }
+type Mention struct{ Name, Place string }
 
 // Allowance is a value that a field may have after a fault.
 type Allowance struct {
@@ -183,12 +183,23 @@ func (s *Scenario) Finish() error {
 	}
 	for _, read := range s.Repeatable {
 		if host, _, _ := strings.Cut(read.Name, "/"); !slices.Contains(names, read.Name) && !s.HasFake(host) {
-			s.mistake(read.place, "AtLeastOnce names the unknown read %q; the reads are %q, and a path may follow the host of a fake",
+			s.mistake(read.Place, "AtLeastOnce names the unknown read %q; the reads are %q, and a path may follow the host of a fake",
 				read.Name, names)
 		}
 	}
 	s.addReplicasOfAPIs()
 	return errors.Join(s.mistakes...)
+}
+
+// PlaceOf returns the line that lists the step or the read with some name, or "".
+func (s *Scenario) PlaceOf(name string) string {
+	if i := slices.IndexFunc(s.Steps, func(step *Step) bool { return step.Name == name }); i >= 0 {
+		return s.Steps[i].Place
+	}
+	if i := slices.IndexFunc(s.Reads, func(read *Action) bool { return read.Name == name }); i >= 0 {
+		return s.Reads[i].Place
+	}
+	return ""
 }
 
 // saves reports whether some step saves a value under a name.

@@ -103,6 +103,7 @@ func (s *Scenario) Exchanges() (list []curl.Call) {
 			setRequest(&e, r)
 		}
 		call := curl.Call{Exchange: e, IsStream: c.action.Subscribes, Saves: s.savedBy(c)}
+		call.IsPassedOver = c.answer != nil && c.answer.IsPassedOver
 		c.addTemplate(&call)
 		list = append(list, call)
 	}

@@ -19,9 +19,9 @@ func (s *Scenario) RollingUpgradeFrom(revision string) {
 func (s *Scenario) setUpgrade(from Mention) {
 	switch {
 	case from.Name == "":
-		s.mistake(from.place, `%s needs a git revision, or "latest"`, s.upgradeMethod())
+		s.mistake(from.Place, `%s needs a git revision, or "latest"`, s.upgradeMethod())
 	case s.OldRevision.Name != "":
-		s.mistake(from.place, "the scenario already upgrades from %s; give each release a test of its own", s.OldRevision.Name)
+		s.mistake(from.Place, "the scenario already upgrades from %s; give each release a test of its own", s.OldRevision.Name)
 	}
 	s.OldRevision = from
 }
@@ -40,7 +40,7 @@ func (s *Scenario) UpgradeError(err error) error {
 			"World.Command", err)
 	}
 	if err != nil {
-		return fmt.Errorf("scenario: %s: %s(%q): %w", s.OldRevision.place, s.upgradeMethod(), s.OldRevision.Name, err)
+		return fmt.Errorf("scenario: %s: %s(%q): %w", s.OldRevision.Place, s.upgradeMethod(), s.OldRevision.Name, err)
 	}
 	return nil
 }

@@ -2,6 +2,7 @@ package state
 
 import (
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -13,22 +14,33 @@ type Marks map[string]any
 // ScalarsOf returns the members of a JSON object that can be marks. It returns nil for other bodies.
 func ScalarsOf(body []byte) Marks {
 	members, _ := Parse(body).(map[string]any)
-	maps.DeleteFunc(members, func(_ string, value any) bool { return kindOf(value) != scalar })
+	maps.DeleteFunc(members, func(_ string, value any) bool { return kindOf(value) != scalar && value != "" })
 	return members
 }
 
-// LostIn returns the name of the first mark that a body lacks, or "".
+// LostIn returns the name of a mark that a failed request's body lacks. It returns "" for a success.
+//
+// If some marks are true, they alone decide, and one of them is enough for a success. The others may be about a part of
+// the work, as in {"ok": true, "notified": false}.
 func (m Marks) LostIn(body []byte) string {
 	if len(m) == 0 {
 		return ""
 	}
-	got := ScalarsOf(body)
-	for _, name := range slices.Sorted(maps.Keys(m)) {
-		if got[name] != m[name] {
-			return name
-		}
+	got, names := ScalarsOf(body), m.Deciding()
+	lost := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return got[name] == m[name] })
+	if len(lost) == 0 || len(lost) < len(names) && m[lost[0]] == true {
+		return ""
 	}
-	return ""
+	return lost[0]
+}
+
+// Deciding returns the sorted names of the marks that [Marks.LostIn] looks at.
+func (m Marks) Deciding() []string {
+	names := slices.Sorted(maps.Keys(m))
+	if flags := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return m[name] != true }); len(flags) > 0 {
+		return flags
+	}
+	return names
 }
 
 // KeepThoseOf drops the marks that a successful body lacks.
@@ -42,9 +54,7 @@ func (m Marks) KeepThoseOf(body []byte) {
 // envelope: the reads have them even before the step.
 func (m Marks) DropData(request string, states []*State, step int) (isEnvelope bool) {
 	maps.DeleteFunc(m, func(name string, value any) bool {
-		text, isText := value.(string)
-		isInput := isText && strings.Contains(request, text) || strings.Contains(request, `"`+name+`"`)
-		return isInput || changesInReads(name, value, states)
+		return isInput(name, value, request) || changesInReads(name, value, states)
 	})
 	envelope := maps.Clone(m)
 	maps.DeleteFunc(envelope, func(name string, value any) bool { return !wrapsRead(name, value, states[step]) })
@@ -57,7 +67,17 @@ func (m Marks) DropData(request string, states []*State, step int) (isEnvelope b
 	return len(envelope) > 0
 }
 
-// mayAffirm reports whether a value is true or a word. A number, a text with digits and false are usually data.
+// isInput reports whether a request has the same member. A text can also be any whole value in its path, query or body.
+// The request may have placeholders, so it need not parse.
+func isInput(name string, value any, request string) bool {
+	pattern := `"` + regexp.QuoteMeta(name) + `"\s*:\s*` + regexp.QuoteMeta(Show(value)) + `\s*[,}]`
+	if text, _ := value.(string); text != "" {
+		pattern = `["/=\n]` + regexp.QuoteMeta(text) + `(["/?&\n]|$)`
+	}
+	return regexp.MustCompile(pattern).MatchString(request)
+}
+
+// mayAffirm reports whether a value is true, a word or an empty text. A number, a text with digits and false are usually data.
 func mayAffirm(value any) bool {
 	if flag, isFlag := value.(bool); isFlag {
 		return flag
@@ -70,11 +90,11 @@ func wrapsRead(name string, value any, s *State) bool {
 	return slices.ContainsFunc(s.Answers, func(a Answer) bool { return childOf(a.Value, memberStep(name)) == value })
 }
 
-// isPartOfItem reports whether the reads show the name or the word of a member, and never that member at their top.
+// isPartOfItem reports whether the reads show a member or its word, and never that member at their top.
 func isPartOfItem(name string, value any, states []*State) bool {
 	word, _ := value.(string)
 	shows := func(s *State) bool {
-		return word != "" && s.Shows(word) || slices.ContainsFunc(s.Answers, func(a Answer) bool { return hasMember(a.Value, name) })
+		return word != "" && s.Shows(word) || slices.ContainsFunc(s.Answers, func(a Answer) bool { return hasMember(a.Value, name, value) })
 	}
 	wraps := func(s *State) bool { return wrapsRead(name, value, s) }
 	return slices.ContainsFunc(states, shows) && !slices.ContainsFunc(states, wraps)
@@ -102,9 +122,9 @@ func shapeOf(read string, members map[string]any) string {
 	return read + "\n" + strings.Join(names, "\n")
 }
 
-func hasMember(value any, name string) bool {
-	for s, child := range childrenOf(value) {
-		if s.kind == toMember && s.key == name || hasMember(child, name) {
+func hasMember(in any, name string, value any) bool {
+	for s, child := range childrenOf(in) {
+		if s.kind == toMember && s.key == name && child == value || hasMember(child, name, value) {
 			return true
 		}
 	}

@@ -78,7 +78,7 @@ func (s *Strategy) Waiting() int { return len(s.queue) }
 
 // Ahead implements [search.Trials].
 func (s *Strategy) Ahead(n int) *search.Run {
-	r := runNamed(run.Phase(fmt.Sprint(PhasePrefix, s.queue[n].trial.ID(), ".", s.queue[n].index)))
+	r := RunOf(s.queue[n].trial, s.queue[n].index)
 	switch queued := s.queue[n]; {
 	case queued.round > firstRound:
 		r.Round = search.LaterRound
@@ -88,6 +88,11 @@ func (s *Strategy) Ahead(n int) *search.Run {
 		r.Round = search.Opening
 	}
 	return r
+}
+
+// RunOf returns the run of a trial with some index.
+func RunOf(t *trial.Trial, index int) *search.Run {
+	return runNamed(run.Phase(fmt.Sprint(PhasePrefix, t.ID(), ".", index)))
 }
 
 func runNamed(phase run.Phase) *search.Run {

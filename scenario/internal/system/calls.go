@@ -18,10 +18,10 @@ func (s *System) HoldsRemoteCall() (holds bool) {
 }
 
 // WhileCallFails calls do while the call that a fault has broken fails again. It reports whether that call was made.
-// outright is as for [fault.Injector.FailCallAgain].
-func (s *System) WhileCallFails(outright bool, do func()) (hasFailed bool) {
+// always is as for [fault.Injector.FailCallAgain].
+func (s *System) WhileCallFails(always bool, do func()) (hasFailed bool) {
 	var disarm func() bool
-	InSimulator(func() { disarm = s.Machines.Injector.FailCallAgain(outright) })
+	InSimulator(func() { disarm = s.Machines.Injector.FailCallAgain(always) })
 	do()
 	InSimulator(func() { hasFailed = disarm() })
 	return hasFailed

@@ -45,8 +45,9 @@ type Trial struct {
 	Before []int         // the steps that run first
 
 	// Each kind sets some of these fields.
-	IsCold     bool // the steps meet the process of the first start
-	Restarts   bool // the servers restart before the race
+	IsCold     bool           // the steps meet the process of the first start
+	Restarts   bool           // the servers restart before the race, or as in a failed run without faults
+	Failure    *judge.Failure // of that run
 	Load       Load
 	Publishers []int         // the steps that make events for a subscriber
 	Replica    int           // to which a subscriber comes back
@@ -99,7 +100,7 @@ func LeadIn(c *client.Client, t *Trial) []judge.Move {
 	case t.Has(judge.RoleJob):
 		c.Approach(t.Wait)
 		return []judge.Move{t.Wait}
-	case t.Restarts && c.RestartWithoutRead():
+	case t.Restarts && t.Failure == nil && c.RestartWithoutRead():
 		c.System.HasInterruptedJob = c.Model.RestTime(t.Sequence()) > 0
 		return []judge.Move{judge.MoveOf(judge.RoleRestart)}
 	}

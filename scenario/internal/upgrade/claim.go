@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/hmdsefi/faultline/internal/runner/report"
+	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/scenario/internal/judge"
 	"github.com/hmdsefi/faultline/scenario/internal/model"
 )
@@ -12,7 +13,13 @@ import (
 // Claim adds to the claim of a search what the upgrades have covered.
 func (r *Runner) Claim(t *report.Trials) {
 	t.Notes = append(t.Notes, r.old.limits()...)
-	t.Warnings = append(t.Warnings, r.old.warnings(t.Runs > 0)...)
+	switch {
+	case r.old == nil:
+	case t.Runs == 0:
+		t.Warnings = append(t.Warnings, run.Remark{Text: "no upgrade was tried"})
+	default:
+		t.Warnings = append(t.Warnings, model.WarningAt(r.model.Scenario.OldRevision.Place, r.old.warning())...)
+	}
 }
 
 // limits says what a pass has upgraded from. o may be nil.
@@ -26,23 +33,18 @@ func (o *OldRelease) limits() []string {
 	}, o.notes...)...)
 }
 
-// warnings says why the upgrades may test little. o may be nil.
-func (o *OldRelease) warnings(hasSearched bool) []string {
-	if o == nil {
-		return nil
-	}
+// warning says why the upgrades may test little, or returns "".
+func (o *OldRelease) warning() string {
 	readings := o.quick.Old.Earlier
 	showsStep := func(later *judge.Reading) bool {
 		return !o.quick.Mask.Matches(later.State, readings[0].State) || later.State.Size() > readings[0].State.Size()
 	}
 	switch {
-	case !hasSearched:
-		return []string{"no upgrade was tried"}
 	case o.IsCurrent:
-		return []string{"the working tree is " + o.Name + ", so the upgrade changes nothing"}
+		return "the working tree is " + o.Name + ", so the upgrade changes nothing"
 	case !slices.ContainsFunc(readings, showsStep):
-		return []string{"no read sees a step in " + o.Name + ", so an upgrade can lose data unnoticed; " +
-			"add a Read that both releases have"}
+		return "no read sees a step in " + o.Name + ", so an upgrade can lose data unnoticed; " +
+			"add a Read that both releases have"
 	}
-	return nil
+	return ""
 }

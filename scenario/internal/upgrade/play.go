@@ -53,6 +53,7 @@ func newUpgrader(c *client.Client, u *Upgrade) *upgrader {
 
 // sendUpgrade sends some steps to the old release and the other steps to the working tree, and has that judged.
 func sendUpgrade(p *play.Player, plan *Upgrade) {
+	p.ListedAt = p.OldRevision.Place
 	u := newUpgrader(p.Client, plan)
 	u.limitOf, u.order = p.LimitOf, p.Start.Controls.Current
 	var quick, thorough *judge.Releases

@@ -11,9 +11,9 @@ func TestSmallBudgetNamesALargerBudget(t *testing.T) {
 		`the first round is not complete; FAULTLINE_BUDGET=\w+ should finish it`)
 }
 
-func TestFewSeedsAreAWarning(t *testing.T) {
+func TestPassSaysThatItHadFewSeeds(t *testing.T) {
 	findings.Run(t, "TestSteps", "STEPS=read renew", "FAULTLINE_SEEDS=1").Expect(t, false,
-		"WARNING: no race and no call site was tried, because the test has only 1 seed")
+		"no race and no call site was tried, because the test has only 1 seed")
 }
 
 func TestEarlyStopNamesItsSetting(t *testing.T) {
