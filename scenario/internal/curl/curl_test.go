@@ -77,7 +77,7 @@ func TestRequestThatWasPassedOverHasNoCommand(t *testing.T) {
 		{Exchange: artifact.Exchange{Method: "POST", URL: "http://follower/"}, IsPassedOver: true},
 		{Exchange: artifact.Exchange{Method: "POST", URL: "http://leader/"}},
 	})
-	if want := `curl -i -X 'POST' "$BASE_URL/"`; got[0].Curl != "" || got[1].Curl != want {
+	if want := `curl -i -X POST "$BASE_URL/"`; got[0].Curl != "" || got[1].Curl != want {
 		t.Errorf("the commands are %q and %q, want only %q", got[0].Curl, got[1].Curl, want)
 	}
 }
