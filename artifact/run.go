@@ -69,7 +69,7 @@ func (r Run) Last() uint64 {
 
 var sitesName = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`^((calls|start-up)(:[a-z-]+\.[0-9a-f]{6}\.[0-9]+)*|race\.[0-9a-f]{8}\.[0-9]{1,9}|` +
-		`failover\.[0-9]{1,12}\.[0-9]{1,12}(_[a-z-]+\.[0-9]{1,4}\.[0-9]{1,15}\.[0-9]{1,12}(\.send|\.sync)?)*)$`)
+		`failover\.[0-9]{1,12}\.[0-9]{1,12}(\.stalls)?(_[a-z-]+\.[0-9]{1,4}\.[0-9]{1,15}\.[0-9]{1,12}(\.send|\.sync)?)*)$`)
 })
 
 // ParseRun reads what [Run.String] has written. Seeds can be in decimal, too.

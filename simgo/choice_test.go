@@ -204,6 +204,40 @@ func TestReplayOfBranch(t *testing.T) {
 	}
 }
 
+// TestAimStalls demands that every seed stalls after the moment, and that the choices alone replay such a run.
+func TestAimStalls(t *testing.T) {
+	const moment = kernel.Time(20*time.Millisecond + 150*time.Microsecond)
+	run := func(cfg kernel.Config, isAimed bool) *world {
+		return simulate(t, cfg, func(w *world) {
+			if isAimed {
+				w.rt.AimStalls(moment)
+			}
+			w.AddNode("n1", w.rt.Main(testprogram.SharedCounters))
+		}, runFor(500*time.Millisecond))
+	}
+	stallsLate := func(w *world) bool {
+		return slices.ContainsFunc(w.Choices(), func(c kernel.Choice) bool { return simgo.IsStall(c) && c.Time >= moment })
+	}
+	calmSeeds := 0
+	for seed := range uint64(20) {
+		cfg := kernel.Config{Seed: seed, Level: kernel.LevelFull, Branches: []kernel.Branch{{At: moment / 2, Seed: seed + 1000}}}
+		if !stallsLate(run(cfg, false)) {
+			calmSeeds++
+		}
+		aimed := run(cfg, true)
+		if !stallsLate(aimed) {
+			t.Errorf("seed %d has no stall after the moment", seed)
+		}
+		cfg.Replay = append([]kernel.Choice{}, aimed.Choices()...)
+		if run(cfg, false).Hash() != aimed.Hash() {
+			t.Errorf("the choices of seed %d lead to another trace", seed)
+		}
+	}
+	if calmSeeds == 0 {
+		t.Error("every seed stalls anyway, so the test shows nothing")
+	}
+}
+
 // TestFairSelect runs a loop that ends when its select takes a certain one of two cases that
 // are both ready. Real selects do so soon, and net/http relies on it.
 func TestFairSelect(t *testing.T) {

@@ -97,6 +97,7 @@ type Runtime struct {
 	changed       bool          // timers of programs have fired, or a process has ended, since the last settle
 	ended         bool          // a process has, and is among the live ones
 	redraws       []kernel.Time // moments to come from which on the run draws something else
+	aimsStallsAt  kernel.Time   // see [Runtime.AimStalls]; 0 for never
 	choices       choices
 	alternatives  *Alternatives // nil unless they are listed
 	allowsVisits  bool
@@ -374,6 +375,9 @@ func (r *Runtime) redraw() {
 	seed, redrawn := r.sim.Stream("go").At(0), r.sim.Redrawn()
 	if !redrawn {
 		r.options.drawSearch(seed)
+	}
+	if r.aimsStallsAt > 0 && r.sim.Now() >= r.aimsStallsAt {
+		r.options.stallMost()
 	}
 	o := r.options
 	o.seed, o.replay = seed, o.replay && !redrawn

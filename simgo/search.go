@@ -8,6 +8,12 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 )
 
+// The highest odds that a seed gives to stalls at places, and to stalls at single operations.
+const (
+	mostPlaceStalls = 10000
+	mostVisitStalls = 8000
+)
+
 // drawSearch draws how a seed schedules goroutines. No algorithm is best for every bug: some bugs need
 // many unusual choices, and others a single one among many usual ones.
 //
@@ -25,16 +31,35 @@ func (o *runOptions) drawSearch(seed uint64) {
 	}
 	switch family {
 	case 2, 3:
-		o.odds[chooseStall] = [...]uint32{2000, 10000}[family-2]
+		o.odds[chooseStall] = [...]uint32{2000, mostPlaceStalls}[family-2]
 		o.odds[choosePick] = [...]uint32{0, 300, 3000, 20000}[s.Below(1, 4)]
 		return
 	case 1:
-		o.visitStalls = [...]uint32{300, 2000, 8000}[s.Below(2, 3)]
+		o.visitStalls = [...]uint32{300, 2000, mostVisitStalls}[s.Below(2, 3)]
 	}
 	o.algorithm = [...]uint8{randomWalk, priorities, priorities, operationPriorities}[s.Below(3, 4)]
 	o.odds[chooseSwitch] = 32768 >> [...]uint{0, 1, 2, 2, 3, 3, 4, 5, 7, 9}[s.Below(4, 10)]
 	o.after, o.wakes, o.counts = s.Below(5, 4) == 0, s.Below(6, 2) == 0, true
 	o.library = [...]uint8{libraryEntries - 1, libraryEntries - 1, libraryEntries, libraryInner}[s.Below(7, 4)]
+}
+
+// AimStalls makes goroutines stall as often as any seed lets them, from a moment on. The run's seed still chooses the
+// algorithm. A replay needs no such call, because its choices have the stalls. Call it before [Runtime.Run].
+func (r *Runtime) AimStalls(from kernel.Time) {
+	r.aimsStallsAt, r.options.counts = from, true
+	r.redraws = append(r.redraws, from)
+	slices.Sort(r.redraws)
+}
+
+// stallMost gives stalls the highest odds that the algorithm can draw.
+func (o *runOptions) stallMost() {
+	switch {
+	case o.stallLimit < 0:
+	case o.algorithm == inOrder:
+		o.odds[chooseStall] = mostPlaceStalls
+	default:
+		o.visitStalls = mostVisitStalls
+	}
 }
 
 // SwitchesOfSeed reports where the random schedule of a seed switches the goroutines of a test, beyond the places of a

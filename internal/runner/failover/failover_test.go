@@ -92,7 +92,8 @@ func TestCasesKeepTheLimits(t *testing.T) {
 }
 
 func TestNameHoldsTheRun(t *testing.T) {
-	for i, c := range probedTable(cluster(0), 3*time.Second, 20*ms, 20*ms).Cases() {
+	table := probedTable(cluster(0), 3*time.Second, 20*ms, 20*ms)
+	for i, c := range slices.Concat(table.Cases(), table.Reorderings()) {
 		c.Run.Order = uint64(i)
 		parsed, err := artifact.ParseRun("0x1:" + c.Run.Name())
 		if err != nil {

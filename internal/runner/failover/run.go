@@ -22,8 +22,10 @@ type Run struct {
 	// Phase is how long the fault phase lasts, in whole milliseconds. 0 keeps the length that the test has.
 	Phase time.Duration
 	// Order is the seed from which the run draws, from just before its first fault on.
-	Order   uint64
-	Outages []Outage
+	Order uint64
+	// AimsAtHeal makes goroutines stall often from the end of the first fault on.
+	AimsAtHeal bool
+	Outages    []Outage
 }
 
 // Outage is one fault of a run.
@@ -47,11 +49,17 @@ const (
 	beforeSync Trigger = "sync"
 )
 
-const namePrefix = "failover."
+const (
+	namePrefix = "failover."
+	aimSuffix  = ".stalls" // follows the order
+)
 
 // Name returns what follows the seed in the name of the run, such as "failover.7200.14_cut.0.3100000.2200".
 func (r Run) Name() string {
 	name := fmt.Sprintf("%s%d.%d", namePrefix, r.Phase.Milliseconds(), r.Order)
+	if r.AimsAtHeal {
+		name += aimSuffix
+	}
 	for _, s := range r.Outages {
 		name += fmt.Sprintf("_%s.%d.%d.%d", s.Takedown, s.Victim, s.At.Microseconds(), s.For.Milliseconds())
 		if s.Trigger != "" {
@@ -72,8 +80,9 @@ func Parse(name string) *Run {
 		return n
 	}
 	parts := strings.Split(rest, "_")
-	phase, order, _ := strings.Cut(parts[0], ".")
-	r := &Run{Phase: time.Duration(number(phase)) * time.Millisecond, Order: uint64(number(order))}
+	head, aimsAtHeal := strings.CutSuffix(parts[0], aimSuffix)
+	phase, order, _ := strings.Cut(head, ".")
+	r := &Run{Phase: time.Duration(number(phase)) * time.Millisecond, Order: uint64(number(order)), AimsAtHeal: aimsAtHeal}
 	for _, part := range parts[1:] {
 		var fields [5]string
 		copy(fields[:], strings.Split(part, "."))
@@ -127,4 +136,12 @@ func (r Run) Branches() []kernel.Branch {
 		return nil
 	}
 	return []kernel.Branch{{At: kernel.Time(max(r.Outages[0].At-time.Microsecond, 1)), Seed: r.Order}}
+}
+
+// StallsFrom returns the moment at which the run aims the stalls of goroutines. ok is false if it aims none.
+func (r Run) StallsFrom() (at kernel.Time, ok bool) {
+	if !r.AimsAtHeal || len(r.Outages) == 0 {
+		return 0, false
+	}
+	return kernel.Time(r.Outages[0].At + r.Outages[0].For), true
 }

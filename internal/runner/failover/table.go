@@ -153,7 +153,7 @@ func (t *Table) longCases(d fault.Takedown, offset int) (cases []Case) {
 }
 
 // Reorderings returns the cases that are worth repeating with other orders of goroutines. A server that resumes after
-// a takeover finds its timers, its requests and the news of its successor all at once.
+// a takeover finds its timers, its requests and the news of its successor all at once. These cases aim their stalls at that moment.
 func (t *Table) Reorderings() (cases []Case) {
 	victim := t.victims()[0]
 	for _, d := range t.takedownsOf(victim) {
@@ -165,6 +165,9 @@ func (t *Table) Reorderings() (cases []Case) {
 				cases = t.appendCase(cases, d, t.situation(d, AfterResponse, length.name, Heal), 0, length.lasts)
 			}
 		}
+	}
+	for i := range cases {
+		cases[i].Run.AimsAtHeal = true
 	}
 	return cases
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/world/machines"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo"
 )
 
 // withFailover reads the faults of a run of the search of failovers from its name.
@@ -18,6 +19,16 @@ func (r Recipe) withFailover() Recipe {
 		r.Sites, r.Branches = nil, r.failover.Branches()
 	}
 	return r
+}
+
+// aimStalls tells the runtime where a run of the search of failovers wants its stalls. rt is nil without the simulated runtime.
+func (r Recipe) aimStalls(rt *simgo.Runtime) {
+	if rt == nil || r.failover == nil || r.Replay != nil {
+		return
+	}
+	if at, ok := r.failover.StallsFrom(); ok {
+		rt.AimStalls(at)
+	}
 }
 
 // mayHaveFailedForItsLength reports whether a shortened run must be repeated at full length. A test's setup, clients

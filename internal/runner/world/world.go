@@ -184,6 +184,7 @@ func (e *execution) assemble(rt *simgo.Runtime, branches []kernel.Branch) {
 	if r.sharesCounters && rt != nil {
 		rt.ShareCounters()
 	}
+	r.aimStalls(rt)
 	e.Services = services.New(e.Sim, &e.activity)
 	source := plan.Source{
 		Replay:       r.Replay,
