@@ -21,7 +21,8 @@ type invariant struct {
 	from  Time // not called before
 	runs  uint64
 	cost  int64
-	hook  bool // of AfterEvents
+	hook  bool // of AfterEvents or Observe
+	plain bool // it needs no call of Config.Switch
 }
 
 // InvariantStats says how often an invariant was checked and what that cost.
@@ -76,6 +77,16 @@ func (s *Sim) AfterEvents(f func(n *Node)) {
 	s.invariants = append(s.invariants, &invariant{name: "after an event", check: check, hook: true})
 }
 
+// Observe is like [Sim.AfterEvents] for an f that only looks at the simulator. [Config.Switch] is not called before it, so
+// f must use no package variable of a program. That saves much time where ordinary programs run.
+func (s *Sim) Observe(f func(n *Node)) {
+	if s.refuse("hook", nil) {
+		return
+	}
+	s.AfterEvents(f)
+	s.invariants[len(s.invariants)-1].plain = true
+}
+
 // InvariantStats returns the statistics of all invariants, in their order.
 func (s *Sim) InvariantStats() []InvariantStats {
 	out := []InvariantStats{}
@@ -89,12 +100,14 @@ func (s *Sim) InvariantStats() []InvariantStats {
 
 // judge checks the invariants after an event on n.
 func (s *Sim) judge(n *Node) {
+	hasSwitched := false
 	for i, v := range s.invariants {
 		if s.now < v.from || v.nodes != nil && !v.nodes[n] {
 			continue
 		}
-		if s.judging == 0 {
+		if !hasSwitched && !v.plain {
 			s.switchTo(nil) // not for checks that are not called: it takes long where programs run
+			hasSwitched = true
 		}
 		v.runs++
 		s.judging = i + 1

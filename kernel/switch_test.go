@@ -67,3 +67,22 @@ func TestSwitchForChecks(t *testing.T) {
 	mustStop(t, s.RunFor(4*sec), StopTime)
 	want(t, "order", order, " a@0s world a@1s a@2s a@3s world a@4s world world")
 }
+
+// TestObserveSwitchesNothing: an observer sees each event, and an invariant after it still gets the world's variables.
+func TestObserveSwitchesNothing(t *testing.T) {
+	order := ""
+	s := New(Config{Switch: func(n *Node) {
+		if n == nil {
+			order += " world"
+		}
+	}})
+	s.AddNode("a", func(n *Node) Handler {
+		n.AfterFunc(sec, func() {})
+		n.AfterFunc(2*sec, func() {})
+		return Idle{}
+	})
+	s.Observe(func(*Node) { order += fmt.Sprint(" ", s.Now()) })
+	s.Invariant("i", func(*Node) error { return HoldsUntil(2 * sec) })
+	mustStop(t, s.RunFor(2*sec), StopTime)
+	want(t, "order", order, " 0s world 1s 2s world world")
+}

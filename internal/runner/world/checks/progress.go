@@ -22,11 +22,17 @@ func (s *Set) Progress(name string, within time.Duration, check func(since time.
 		return
 	}
 	p := &progress{machines: s.machines, phases: s.phases, name: name, within: within, check: check}
-	s.sim.Invariant(name, func(n *kernel.Node) error {
-		if !s.clients.LeftOut() && !s.phases.StartingUp {
-			p.after(n)
+	isOn := func() bool { return !s.clients.LeftOut() && !s.phases.StartingUp }
+	s.sim.Observe(func(n *kernel.Node) {
+		if isOn() {
+			p.follow(n)
 		}
-		return nil
+	})
+	s.sim.Invariant(name, func(*kernel.Node) error {
+		if !isOn() {
+			return nil
+		}
+		return kernel.HoldsUntil(p.askIfDue())
 	})
 }
 
@@ -85,23 +91,31 @@ func (c calm) compare(other calm) int {
 	return -1
 }
 
-// after asks for progress after an event, if it is time.
-func (p *progress) after(n *kernel.Node) {
+// follow notes what an event on n has disturbed.
+func (p *progress) follow(n *kernel.Node) {
 	if p.links == nil {
 		p.begin()
 	}
 	if p.changed(n) {
 		p.look()
 	}
+}
+
+// askIfDue asks for progress if the calm has lasted long enough. It returns the earliest time for the next question.
+func (p *progress) askIfDue() kernel.Time {
 	now, since := p.machines.Sim.Now(), max(p.enough.since, p.asked, kernel.Time(p.phases.Ready))
-	if p.enough.disturbed || now < since.Add(p.within) {
-		return
+	switch {
+	case p.enough.disturbed:
+		return now.Add(p.within)
+	case now < since.Add(p.within):
+		return since.Add(p.within)
 	}
 	p.asked = now
 	if err := p.check(time.Duration(since)); err != nil {
 		p.machines.Sim.Fail(kernel.Failure{Kind: failure.KindLiveness, Check: p.name,
 			Message: fmt.Sprintf("did not happen within %v, and no fault has touched a majority since %v: %v", p.within, p.enough.since, err)})
 	}
+	return now.Add(p.within)
 }
 
 // begin finds the servers and the clients.
