@@ -24,6 +24,7 @@ const (
 type Conn struct {
 	identity
 	host    *Host
+	rank    uint64 // among the connections that its host has made
 	service string
 	origin  string // what the dialer calls its end
 	boot    int

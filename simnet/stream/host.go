@@ -1,7 +1,9 @@
 package stream
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"time"
@@ -23,7 +25,7 @@ type Host struct {
 	listeners []*Listener
 	conns     map[identity]*Conn
 	recent    [16]*Conn // that received a segment, found faster than in the map
-	list      []*Conn   // in the order in which they were made
+	made      uint64    // how many connections the host has had
 	effects   []*Effect
 
 	packetPorts []*PacketPort
@@ -52,7 +54,7 @@ func (h *Host) Name() string { return h.name }
 // in which they were made.
 func (h *Host) Conns() []*Conn {
 	var out []*Conn
-	for _, c := range h.list {
+	for _, c := range h.inOrder() {
 		if c.state != gone && c.state != lingering {
 			out = append(out, c)
 		}
@@ -70,13 +72,13 @@ func (h *Host) NodeChanged(_ *kernel.Node, c kernel.Change) {
 		h.off = false
 	case kernel.Killed:
 		h.listeners, h.packetPorts, h.sockets = nil, nil, nil
-		for _, c := range slices.Clone(h.list) {
+		for _, c := range h.inOrder() {
 			c.orphan()
 		}
 	case kernel.PowerLost:
 		h.off = true
 		h.listeners, h.packetPorts, h.sockets = nil, nil, nil
-		for _, c := range slices.Clone(h.list) {
+		for _, c := range h.inOrder() {
 			c.vanish(Reset, byPower)
 		}
 	}
@@ -139,7 +141,8 @@ func (h *Host) add(id identity, service string) *Conn {
 		c.reader = &reader{}
 	}
 	h.conns[id], *h.slot(id) = c, c
-	h.list = append(h.list, c)
+	h.made++
+	c.rank = h.made
 	return c
 }
 
@@ -147,7 +150,11 @@ func (h *Host) add(id identity, service string) *Conn {
 func (h *Host) forget(c *Conn) {
 	delete(h.conns, c.identity)
 	*h.slot(c.identity) = nil
-	h.list = slices.DeleteFunc(h.list, func(o *Conn) bool { return o == c })
+}
+
+// inOrder returns the connections in the order in which they were made. A host can have tens of thousands, so it keeps no list.
+func (h *Host) inOrder() []*Conn {
+	return slices.SortedFunc(maps.Values(h.conns), func(a, b *Conn) int { return cmp.Compare(a.rank, b.rank) })
 }
 
 // find returns a connection, or nil.
