@@ -14,7 +14,8 @@
 //
 // Each key gets a small share of the steps first, and the rest goes to those that are still
 // undecided, so a hard key does not hide another key's violation. Queues, logs and counters that
-// only grow are tried in an order that what clients saw suggests, before anything is searched. A
+// only grow are tried in an order that what clients saw suggests, before anything is searched. A register
+// with deletes or swaps is decided much sooner if each value is written only once. A
 // counter that also decreases is searched: it can stay undecided if dozens of additions by many
 // clients have an unknown outcome.
 //

@@ -15,7 +15,7 @@ func (s *searcher) pair() {
 	last := map[any]int32{}
 	for _, i := range s.may {
 		s.twin[i] = -1
-		c, ok := alike(s.items[i].call)
+		c, ok := s.demand.alike(s.items[i].call)
 		if !ok {
 			continue
 		}

@@ -75,6 +75,11 @@ func (r *Result) resume(p *part, s *searcher) *searcher {
 	*r = Result{Verdict: OK, Key: r.Key, Order: r.Order}
 	switch s.run() {
 	case impossible:
+		if s.demand != nil {
+			r.locate(s.m, s.items)
+			r.Why = "no order gives it that result" + r.conflict(s.m) + r.failedValue(p)
+			return nil
+		}
 		r.stuck(Violated, s.items, s.frontier)
 		r.Why = s.why() + r.conflict(s.m) + r.failedValue(p)
 	case gaveUp:
@@ -88,6 +93,9 @@ func (r *Result) resume(p *part, s *searcher) *searcher {
 		}
 		r.stuck(Unknown, s.items, s.frontier)
 		r.Why = s.why()
+		if s.demand == nil && canPrune(s.m, s.items) {
+			return newPrunedSearcher(s.m, s.items, s.limits)
+		}
 		return s
 	case found:
 	}

@@ -33,6 +33,7 @@ type searcher struct {
 	seen   map[config][]*used
 	cost   int
 	limits *limits
+	demand *demand // nil unless the search is pruned
 	marks  marks // what is being compared
 	placed marks // what is used in the configuration that is expanded
 
@@ -170,10 +171,12 @@ func (s *searcher) place(f *frame) bool {
 		if it.inv > bound {
 			return false
 		}
-		f.next = s.byCall.after(c)
+		if f.next = s.byCall.after(c); s.hasUrgentTwin(c, bound) {
+			continue
+		}
 		s.limits.steps++
 		state, ok := s.m.Step(n.state, it.call)
-		if !ok {
+		if !ok || !s.demand.allows(it, n.state, state) {
 			continue
 		}
 		next := node{state: state, id: s.states.id(state), used: n.used}
@@ -295,7 +298,7 @@ func (s *searcher) expand(f *frame) {
 		}
 		s.limits.steps++
 		state, ok := s.m.Step(n.state, it.call)
-		if !ok {
+		if !ok || !s.demand.allows(it, n.state, state) {
 			continue
 		}
 		next := node{state: state, id: s.states.id(state), used: &used{n.used, i, n.used.size() + 1}, fresh: true}
@@ -308,6 +311,7 @@ func (s *searcher) expand(f *frame) {
 
 func (s *searcher) lift(c int32) {
 	s.set = s.with(c)
+	s.demand.count(&s.items[s.must[c]], -1)
 	s.byCall.lift(c)
 	s.byRet.lift(c)
 }
@@ -318,6 +322,7 @@ func (s *searcher) pop(f *frame) {
 	s.frames = s.frames[:len(s.frames)-1]
 	s.byRet.unlift(c)
 	s.byCall.unlift(c)
+	s.demand.count(&s.items[s.must[c]], 1)
 	s.set = s.with(c)
 }
 
