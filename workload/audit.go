@@ -3,6 +3,7 @@ package workload
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -163,7 +164,7 @@ func (a *audit) readServers() (readings []reading, unsettled verdict) {
 		for _, r := range readings {
 			states[r.node] = r.state[i]
 		}
-		if err := converge(states); err != nil {
+		if err := converge(withoutEqualKeys(states)); err != nil {
 			return nil, late(checkConverges, "the servers return different values", err)
 		}
 	}
@@ -215,6 +216,29 @@ func (c *caller) compareStates() error {
 
 func converge(states map[string]any) error {
 	return check.Convergence{States: func() map[string]any { return states }}.Check(nil)
+}
+
+// withoutEqualKeys leaves out the keys on which all servers agree, so that an error shows only the others. It returns the
+// states of other workloads as they are.
+func withoutEqualKeys(states map[string]any) map[string]any {
+	var stores []map[string]string
+	nodes := slices.Sorted(maps.Keys(states))
+	for _, node := range nodes {
+		store, isStore := states[node].(map[string]string)
+		if !isStore {
+			return states
+		}
+		stores = append(stores, store)
+	}
+	rest := map[string]any{}
+	for i, node := range nodes {
+		differing := maps.Clone(stores[i])
+		maps.DeleteFunc(differing, func(key, value string) bool {
+			return !slices.ContainsFunc(stores, func(other map[string]string) bool { return other[key] != value })
+		})
+		rest[node] = differing
+	}
+	return rest
 }
 
 // writeAgain demands that each object can still be changed. It comes last, because a write can repair a replica.

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"sync"
 	"time"
 
 	"github.com/hmdsefi/faultline/faultline"
@@ -22,6 +23,7 @@ type caller struct {
 	timeout time.Duration
 	web     *webClient
 
+	started    sync.WaitGroup     // the goroutines of [caller.start]
 	waitingFor *history.Operation // the latest call; may be nil
 }
 

@@ -76,7 +76,7 @@ func (c *cluster) roamingRole() role {
 			target := node
 			return func(me *caller, round int) {
 				if readsDuring {
-					go me.readBack(round, op, reader)
+					me.start(func() { me.readBack(round, op, reader) })
 				}
 				written := me.call(round, op, target)
 				c.simulator(func() {
@@ -137,13 +137,14 @@ func (c *cluster) addRole(name string, does role) {
 	}
 }
 
-// work makes the rounds of a client until the faults end.
+// work makes the rounds of a client until the faults end. It then waits for its calls, which would end with its process.
 func (c *caller) work(does role, due func() (count int, goesOn bool)) {
 	for round := range c.process.OperationsAtTicks(c.times.tick, due) {
 		var do task
 		c.simulator(func() { do = does.plan(c.process.Rand, c.id(round)) })
 		c.start(func() { do(c, round) })
 	}
+	c.started.Wait()
 }
 
 // start calls f. In ordinary Go it does not wait for f.
@@ -151,7 +152,7 @@ func (c *caller) start(f func()) {
 	if c.hasCallbacks {
 		f()
 	} else {
-		go f()
+		c.started.Go(f)
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
@@ -89,6 +90,22 @@ func TestHTTP(t *testing.T) {
 	faultline.ContinueSimulated(t)
 	t.Run("correct store", func(t *testing.T) { faultline.Run(t, faultline.Options{Seeds: 8}, setupWebStore) })
 	t.Run("replay", func(t *testing.T) { checkReplays(t, 2, setupWebStore) })
+	t.Run("every call ends", func(t *testing.T) {
+		out, err := faultline.Once(faultline.Options{Duration: 3 * time.Second, QuietFor: time.Second}, 1, func(w *faultline.World) {
+			addWebStore(w, design{})
+			workload.Add(w, workload.Options{Takeover: time.Second}, webKeys())
+			w.Faults(nil)
+			w.Script(fault.Fault{Kind: fault.Pause, Target: fault.Target{Nodes: []string{"n2"}}, At: time.Second, For: 1500 * time.Millisecond})
+		})
+		if err != nil || out.Failure != nil {
+			t.Fatal(err, out.Failure)
+		}
+		for op := range out.World.History().All() {
+			if !op.Done() {
+				t.Errorf("a client has not waited for %v", op)
+			}
+		}
+	})
 	t.Run("stale read", func(t *testing.T) {
 		faultline.ExpectFailure(t, faultline.Options{}, "operations are linearizable", func(w *faultline.World) {
 			addWebStore(w, design{cachesReads: true})

@@ -16,12 +16,12 @@ const (
 
 // probeRole reads the latest confirmed write at one server. It then waits for that server to return, or to take over.
 func (c *cluster) probeRole(server int) role {
-	isAwaited := false
+	isAwaited, takeover := false, &takeoverProbe{server: server}
 	return role{
 		demand: func() int { return take(&c.outages.probes[server]) },
 		plan: func(r *rand.Rand, id string) task {
 			if !c.outages.away[server] || isAwaited {
-				return func(me *caller, round int) { me.probeTakeover(round, server) }
+				return takeover.run
 			}
 			isAwaited = true
 			var writes []operation
@@ -47,16 +47,28 @@ func (c *caller) readFreshest(round, server int) {
 	}
 }
 
-// probeTakeover reads at a server. While no server confirms a write, it reads again whenever that server hears from a peer.
-func (c *caller) probeTakeover(round, server int) {
-	for range mostTakeoverReads {
-		c.readFreshest(round, server)
-		var isStalled bool
-		c.simulator(func() { isStalled = !c.outages.hasWritten && c.now() < c.quiet() })
-		if !isStalled {
+// takeoverProbe reads at a server. While no server confirms a write, it reads again whenever that server hears from a peer.
+type takeoverProbe struct {
+	server    int
+	readsLeft int  // each round renews them
+	isWaiting bool // for a peer; a second round that waits would only repeat each read
+}
+
+func (p *takeoverProbe) run(c *caller, round int) {
+	c.simulator(func() { p.readsLeft = mostTakeoverReads })
+	for {
+		c.readFreshest(round, p.server)
+		var goesOn bool
+		c.simulator(func() {
+			p.readsLeft--
+			goesOn = !p.isWaiting && p.readsLeft > 0 && !c.outages.hasWritten && c.now() < c.quiet()
+			p.isWaiting = p.isWaiting || goesOn
+		})
+		if !goesOn {
 			return
 		}
-		c.awaitPeerMessage(c.servers[server], min(c.times.takeover, c.quiet()-c.now()))
+		c.awaitPeerMessage(c.servers[p.server], min(c.times.takeover, c.quiet()-c.now()))
+		c.simulator(func() { p.isWaiting = false })
 	}
 }
 
