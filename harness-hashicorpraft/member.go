@@ -73,7 +73,7 @@ func (m *member) main() {
 	m.raft, err = raft.NewRaft(m.settings.config(m.name), m.machine, log, store, snapshots, network)
 	check(err)
 	if m.bugs.avoids(snapshotLoop) {
-		m.machine.beforeInstall.Store(new(tail{store, snapshots}.restartIfAny))
+		m.machine.beforeInstall.Store(new(tail{store, snapshots}.restartIfStale))
 	}
 	var cluster raft.Configuration
 	for _, p := range peers {

@@ -3,7 +3,6 @@ package hashicorpraft
 import (
 	"errors"
 	"os"
-	"time"
 
 	"github.com/hashicorp/raft"
 )
@@ -29,10 +28,15 @@ func (t tail) GetLog(index uint64, entry *raft.Log) error {
 	return err
 }
 
-// IsMonotonic implements [raft.MonotonicLogStore].
+// IsMonotonic implements [raft.MonotonicLogStore]. Raft empties such a log after it has installed a snapshot, but goes on
+// to remember the old end. A log that reaches the snapshot has no gap, so it can stay.
 func (t tail) IsMonotonic() bool {
 	log, ok := t.LogStore.(raft.MonotonicLogStore)
-	return ok && log.IsMonotonic()
+	if !ok || !log.IsMonotonic() {
+		return false
+	}
+	last, _, _ := t.inspect() // it is 0 after an error
+	return last == 0
 }
 
 // inspect returns the last index of the log, or 0 if the snapshot is beyond it. isStale says that the log contradicts
@@ -65,13 +69,9 @@ func (t tail) discardIfStale() error {
 	return t.DeleteRange(first, last)
 }
 
-// restartIfAny ends the process if it installs a snapshot that contradicts its log. It also ends the process if raft is about to
-// empty a longer log, because raft goes on to remember the old end. The leader gets its response first then.
-func (t tail) restartIfAny() {
-	switch last, isStale, _ := t.inspect(); { // after an error, the leader repeats the snapshot
-	case isStale:
+// restartIfStale ends the process if it installs a snapshot that contradicts its log.
+func (t tail) restartIfStale() {
+	if _, isStale, _ := t.inspect(); isStale { // after an error, the leader repeats the snapshot
 		os.Exit(1)
-	case last > 0 && t.IsMonotonic():
-		time.AfterFunc(time.Second, func() { os.Exit(1) })
 	}
 }
