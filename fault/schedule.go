@@ -34,7 +34,7 @@ type Schedule struct {
 	// Quiet is when the quiet phase began; 0 means that there was none.
 	Quiet time.Duration
 	// Revision says by which rules ordinary Go programs are simulated, so that a schedule keeps its meaning when
-	// the rules change. docs/reference/formats.md lists the revisions. A schedule without a Duration was not
+	// the rules change. docs/reference/upgrading.md lists the revisions. A schedule without a Duration was not
 	// recorded, and always gets the latest rules.
 	Revision int
 	// Trial names the steps of a scenario that the run tests, such as two steps at once. A replay
