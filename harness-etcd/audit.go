@@ -1,7 +1,6 @@
 package etcd
 
 import (
-	"fmt"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -20,9 +19,8 @@ type audit struct {
 
 	revisions *revision.Checker
 
-	mu     sync.Mutex             // guards what follows from the programs of several nodes
-	served map[string]kernel.Time // when each member has last answered
-	starts map[string]start       // the last one of each member
+	mu     sync.Mutex       // guards what follows from the programs of several nodes
+	starts map[string]start // the last one of each member
 }
 
 // start describes a process of a member.
@@ -32,7 +30,7 @@ type start struct {
 }
 
 func newAudit(w *faultline.World) *audit {
-	return &audit{World: w, revisions: revision.New(w), served: map[string]kernel.Time{}, starts: map[string]start{}}
+	return &audit{World: w, revisions: revision.New(w), starts: map[string]start{}}
 }
 
 // started notes the start of a member.
@@ -65,19 +63,4 @@ func (a *audit) NodeChanged(n *kernel.Node, c kernel.Change) {
 	if c == kernel.Resumed && len(a.starts) > 1 {
 		a.excused.Store(int64(a.Sim().Now().Add(5 * time.Second)))
 	}
-}
-
-// answered notes that a member has answered a client.
-func (a *audit) answered(member string) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	a.served[member] = a.Sim().Now()
-}
-
-// serves returns an error unless a member has answered a client since a given time.
-func (a *audit) serves(member string, since time.Duration) error {
-	if a.served[member] <= kernel.Time(since) {
-		return fmt.Errorf("%s has not answered any client", member)
-	}
-	return nil
 }

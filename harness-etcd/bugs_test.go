@@ -26,8 +26,8 @@ func TestFindsPlantedBugs(t *testing.T) {
 	}{
 		{"NoSync", bugs{noSync: true}, revision.Monotonic, false},
 		{"Alone", bugs{alone: true}, revision.Agree, true},
-		{"NewPort", bugs{newPort: true}, progress, true},
-		{"LocalReads", bugs{localReads: true}, linearizable, true},
+		{"NewPort", bugs{newPort: true}, "the servers recover", true},
+		{"LocalReads", bugs{localReads: true}, "operations are linearizable", true},
 		{"NoLock", bugs{noLock: true}, exclusive, false},
 		{"WatchNew", bugs{watchNew: true}, revision.Complete, true},
 		{"ForgetLease", bugs{forgetLease: true}, alive, true},
@@ -88,7 +88,7 @@ func (kv buggyKV) Get(ctx context.Context, key string, opts ...clientv3.OpOption
 	if kv.noLock && key == "lock/" {
 		key = "nobody/"
 	}
-	if !kv.localReads || !strings.HasPrefix(key, "r") {
+	if !kv.localReads || !strings.HasPrefix(key, watched) {
 		return kv.KV.Get(ctx, key, opts...)
 	}
 	local, err := kv.KV.Get(ctx, key, clientv3.WithSerializable())
@@ -108,7 +108,7 @@ type buggyWatcher struct {
 }
 
 func (w buggyWatcher) Watch(ctx context.Context, key string, opts ...clientv3.OpOption) clientv3.WatchChan {
-	if w.watchNew && key == "r" {
+	if w.watchNew && key == watched {
 		opts = append(opts, clientv3.WithRev(0))
 	}
 	return w.Watcher.Watch(ctx, key, opts...)

@@ -5,22 +5,20 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hmdsefi/faultline/check/register"
 	"github.com/hmdsefi/faultline/check/revision"
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
 )
 
-// The names of the checks, besides those of package revision.
+// The names of the checks, besides those of the packages revision and workload.
 const (
-	linearizable = "registers are linearizable"
-	alive        = "leases live as long as they are renewed"
-	exclusive    = "locks exclude each other"
-	progress     = "all members serve again"
-	streams      = "members notice dead streams"
+	alive     = "leases live as long as they are renewed"
+	exclusive = "locks exclude each other"
 )
 
-// Liveness is how soon all members must serve clients after the faults end.
+// Liveness was how soon all members had to serve clients after the faults.
+//
+// Deprecated: a run goes on until the members serve again, so its quiet phase can have any length.
 const Liveness = 14 * time.Second
 
 // Test runs clusters under random faults, one for each seed.
@@ -33,7 +31,7 @@ func Test(t *testing.T) {
 }
 
 func options() faultline.Options {
-	return faultline.Options{Duration: 30 * time.Second, QuietFor: Liveness + time.Second, Seeds: 1}
+	return faultline.Options{Duration: 16 * time.Second, QuietFor: time.Second, Seeds: 1}
 }
 
 // Faults returns the default faults without failing writes and syncs, after which etcd panics
@@ -42,8 +40,7 @@ func Faults() fault.Rules {
 	return append(fault.Default().Without(fault.SyncFail, fault.WriteFail).Unthinned(), fault.CrashAfterSend())
 }
 
-// Setup adds a cluster of one or three members, its clients and its checks to a world. The
-// quiet phase must be longer than [Liveness].
+// Setup adds a cluster of one or three members, its clients and its checks to a world. It adds no faults.
 func Setup(w *faultline.World) []*faultline.Node { return setup(w, settings.config, dial) }
 
 // setup is Setup with the two functions that tests replace to plant bugs.
@@ -56,19 +53,18 @@ func setup(w *faultline.World, config func(settings, string) map[string]any, dia
 		serve(n.Name(), config(drawn, n.Name()), audit)
 	})
 	for i, main := range []func(*client){
-		(*client).registers, (*client).registers, (*client).registers,
 		(*client).watch, (*client).lease, (*client).lock, (*client).lock, (*client).inspect,
 	} {
 		w.GoClient(fmt.Sprint("c", i+1), func(c *faultline.Client) {
-			main(&client{Client: c, member: names[i%len(names)], settings: drawn, dial: dial, audit: audit})
+			main(&client{Client: c, connection: &connection{member: names[i%len(names)], dial: dial}, settings: drawn, audit: audit})
 		})
 	}
 	for _, n := range members {
 		n.Watch(audit)
 	}
 	w.Role("leader", audit.leader)
-	audit.checkProgress(members)
-	w.CheckHistory(linearizable, register.Model())
 	w.Final(revision.Complete, audit.revisions.CheckWatches)
+	w.Faults(nil) // in place of the workload's default
+	newStore(audit.revisions, dial).addWorkload(w, members, drawn)
 	return members
 }

@@ -6,10 +6,9 @@ require (
 	github.com/hmdsefi/faultline/check v0.1.0
 	github.com/hmdsefi/faultline/fault v0.1.0
 	github.com/hmdsefi/faultline/faultline v0.1.0
-	github.com/hmdsefi/faultline/history v0.1.0
 	github.com/hmdsefi/faultline/kernel v0.1.0
 	github.com/hmdsefi/faultline/simdisk v0.1.0
-	github.com/hmdsefi/faultline/simnet v0.1.0
+	github.com/hmdsefi/faultline/workload v0.1.0
 	go.etcd.io/etcd/api/v3 v3.7.4
 	go.etcd.io/etcd/client/pkg/v3 v3.7.4
 	go.etcd.io/etcd/client/v3 v3.7.4
@@ -37,11 +36,13 @@ require (
 	github.com/grpc-ecosystem/go-grpc-middleware/v2 v2.3.3 // indirect
 	github.com/grpc-ecosystem/grpc-gateway/v2 v2.29.0 // indirect
 	github.com/hmdsefi/faultline/artifact v0.1.0 // indirect
+	github.com/hmdsefi/faultline/history v0.1.0 // indirect
 	github.com/hmdsefi/faultline/human v0.1.0 // indirect
 	github.com/hmdsefi/faultline/internal v0.1.0 // indirect
 	github.com/hmdsefi/faultline/internal/runner v0.1.0 // indirect
 	github.com/hmdsefi/faultline/shrink v0.1.0 // indirect
 	github.com/hmdsefi/faultline/simgo v0.1.0 // indirect
+	github.com/hmdsefi/faultline/simnet v0.1.0 // indirect
 	github.com/hmdsefi/faultline/strictjson v0.1.0 // indirect
 	github.com/hmdsefi/faultline/timeline v0.1.0 // indirect
 	github.com/hmdsefi/gograph v0.7.0 // indirect

@@ -36,6 +36,7 @@ func serve(name string, config map[string]any, a *audit) {
 	check(os.WriteFile(configFile, text, 0o644))
 	cfg, err := embed.ConfigFromFile(configFile)
 	check(err)
+	cfg.SnapshotCatchUpEntries = uint64(config[catchUpOption].(int)) // v3.5 does not read it from the file
 	server, err := embed.StartEtcd(cfg)
 	check(err)
 	id := memberID(server.Server)

@@ -8,7 +8,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
-// watch follows the registers from one watch to the next. At times it begins anew with all
+// watch follows the workload's keys from one watch to the next. At times it begins anew with all
 // that was not compacted, as a program does that has lost what it knew.
 func (c *client) watch() {
 	next := int64(1) // revision that was not seen yet
@@ -18,8 +18,8 @@ func (c *client) watch() {
 			next = 1
 		}
 		_ = c.request(3*time.Second, func(ctx context.Context, etcd *clientv3.Client) error {
-			watch := c.audit.revisions.Watch(c.member, "r", next)
-			for r := range etcd.Watch(ctx, "r", clientv3.WithPrefix(), clientv3.WithRev(next)) {
+			watch := c.audit.revisions.Watch(c.member, watched, next)
+			for r := range etcd.Watch(ctx, watched, clientv3.WithPrefix(), clientv3.WithRev(next)) {
 				for _, e := range r.Events {
 					watch.Delivered(e.Kv.ModRevision, string(e.Kv.Key), string(e.Kv.Value))
 				}
@@ -33,7 +33,7 @@ func (c *client) watch() {
 	}
 }
 
-// inspect compares the contents of all members, and does what operators do now and then.
+// inspect compares the contents of all members, and polls for alarms while the locks rest.
 func (c *client) inspect() {
 	for {
 		c.pause(time.Second)
@@ -50,28 +50,10 @@ func (c *client) inspect() {
 				return err
 			})
 		}
-		if c.resting() > 0 {
-			for c.resting() > 0 { // each request is an entry in the log, and changes nothing
-				_ = c.request(time.Second, alarms)
-				c.pause(20 * time.Millisecond)
-			}
-			continue
+		for c.resting() > 0 { // each request is an entry in the log, and changes nothing
+			_ = c.request(time.Second, alarms)
+			c.pause(20 * time.Millisecond)
 		}
-		_ = c.request(time.Second, func(ctx context.Context, etcd *clientv3.Client) (err error) {
-			switch keep := int64(c.settings.Compaction); c.Rand().IntN(4) {
-			case 0, 1:
-				if keep > 0 && revision > keep {
-					_, err = etcd.Compact(ctx, revision-keep)
-				}
-			case 2:
-				err = alarms(ctx, etcd)
-			case 3:
-				if names := c.settings.names(); c.settings.Defragment {
-					_, err = etcd.Defragment(ctx, endpoint(names[c.Rand().IntN(len(names))]))
-				}
-			}
-			return err
-		})
 	}
 }
 

@@ -30,8 +30,11 @@ func TestOutage(t *testing.T) {
 			members := w.GoServers(len(names), func(n *faultline.Node) { serve(n.Name(), drawn.config(n.Name()), audit) })
 			w.CrashProfile(c.profile, members...)
 			for i, member := range names {
-				w.GoClient(fmt.Sprint("c", i+1), func(k *faultline.Client) {
-					(&client{Client: k, member: member, settings: drawn, dial: dial, audit: audit}).registers()
+				addUser(audit, fmt.Sprint("c", i+1), member, dial, func(u *user) {
+					for n := range u.Operations() {
+						u.Sleep(40 * time.Millisecond)
+						u.operate(register.Command{Do: "put", Key: "r1", Value: fmt.Sprint(member, "-", n)}, 2*time.Second)
+					}
 				})
 			}
 			w.Script(fault.Fault{Kind: fault.Outage, At: 3 * time.Second, For: 100 * time.Millisecond, Target: fault.Target{Group: "servers"}, Profile: c.profile.String()})

@@ -20,7 +20,7 @@ func TestPausedLeader(t *testing.T) {
 		names, audit := drawn.names(), newAudit(w)
 		w.GoServers(len(names), func(n *faultline.Node) { serve(n.Name(), drawn.config(n.Name()), audit) })
 		w.GoClient("c1", func(k *faultline.Client) {
-			(&client{Client: k, member: names[0], settings: drawn, dial: dial, audit: audit}).lease()
+			(&client{Client: k, connection: &connection{member: names[0], dial: dial}, settings: drawn, audit: audit}).lease()
 		})
 		w.Role("leader", audit.leader)
 		for _, at := range []time.Duration{3 * time.Second, 8 * time.Second} {

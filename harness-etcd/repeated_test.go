@@ -28,8 +28,7 @@ func TestRepeatedWrite(t *testing.T) {
 		out, err := faultline.Once(faultline.Options{Duration: 8 * time.Second, QuietFor: time.Second}, 1, func(w *faultline.World) {
 			audit := newAudit(w)
 			w.GoServers(1, func(n *faultline.Node) { serve(n.Name(), drawn.config(n.Name()), audit) })
-			w.GoClient("c1", func(k *faultline.Client) {
-				user := &client{Client: k, member: "n1", settings: drawn, dial: c.dial, audit: audit}
+			addUser(audit, "c1", "n1", c.dial, func(user *user) {
 				user.Sleep(3000 * ms)
 				user.operate(register.Command{Do: "cas", Key: "r1", Value: "new"}, 2000*ms)
 				user.operate(register.Command{Do: "get", Key: "r1"}, 2000*ms)

@@ -13,24 +13,25 @@ import (
 type settings struct {
 	Members       int
 	SnapshotCount int // entries after which a snapshot is taken
-	CatchUp       int // entries that are kept behind a snapshot; older releases keep 5000
+	CatchUp       int // entries that are kept behind a snapshot
 	Heartbeat     int // ms between messages of a leader; an election begins after ten of them
 	BatchInterval int // ms after which the database writes what it has gathered
 	BatchLimit    int // changes after which it does
 	Compaction    int // revisions that are kept; 0 keeps all
 	CompactBatch  int // revisions that a compaction looks at before it rests for 10 ms
 	LeaseTTL      int // seconds; etcd makes it longer if elections take long
-	Rest          int // ms of every six seconds in which clients change nothing
+	Rest          int // ms of every six seconds in which the clients of the lock change nothing
 	PreVote       bool
 	Defragment    bool // databases are rewritten now and then
 }
 
-// draw picks random settings that shrinking can reduce.
+// draw picks random settings that shrinking can reduce. A member misses from a few writes to a few hundred, so the settings of
+// snapshots get each order of magnitude equally often.
 func draw(w *faultline.World) settings {
 	return settings{
 		Members:       []int{1, 3, 3}[w.Draw("members", 0, 2)],
-		SnapshotCount: w.Draw("snapshot count", 10, 500),
-		CatchUp:       w.Draw("catch-up entries", 5, 500),
+		SnapshotCount: 1 << w.Draw("log2 of the snapshot count", 3, 9),
+		CatchUp:       1 << w.Draw("log2 of the catch-up entries", 2, 9),
 		Heartbeat:     w.Draw("heartbeat in ms", 10, 100),
 		BatchInterval: w.Draw("batch interval in ms", 1, 500),
 		BatchLimit:    w.Draw("batch limit", 1, 1000),
@@ -45,6 +46,8 @@ func draw(w *faultline.World) settings {
 
 // names returns the names of the members.
 func (s settings) names() []string { return []string{"n1", "n2", "n3"}[:s.Members] }
+
+const catchUpOption = "snapshot-catchup-entries"
 
 // config returns the contents of a member's configuration file.
 func (s settings) config(name string) map[string]any {
@@ -66,7 +69,7 @@ func (s settings) config(name string) map[string]any {
 		"initial-advertise-peer-urls": peer(name),
 		"initial-cluster":             strings.Join(cluster, ","),
 		"snapshot-count":              s.SnapshotCount,
-		"snapshot-catchup-entries":    s.CatchUp,
+		catchUpOption:                 s.CatchUp,
 		"heartbeat-interval":          s.Heartbeat,
 		"election-timeout":            10 * s.Heartbeat,
 		"backend-batch-interval":      s.BatchInterval * 1_000_000,

@@ -30,12 +30,11 @@ func TestStaleRead(t *testing.T) {
 		names, audit := drawn.names(), newAudit(w)
 		w.GoServers(len(names), func(n *faultline.Node) { serve(n.Name(), drawn.config(n.Name()), audit) })
 		program := func(number int, do string, begin time.Duration) {
-			w.GoClient(fmt.Sprint("c", number), func(k *faultline.Client) {
-				c := &client{Client: k, member: names[number-1], settings: drawn, dial: dial, audit: audit}
+			addUser(audit, fmt.Sprint("c", number), names[number-1], dial, func(c *user) {
 				c.Sleep(begin)
 				for n := range c.Operations() {
 					c.operate(register.Command{Do: do, Key: "r1", Value: fmt.Sprint(n)}, time.Second)
-					c.pause(20 * ms)
+					c.Sleep(time.Duration(c.Rand().Int64N(int64(20 * ms))))
 				}
 			})
 		}

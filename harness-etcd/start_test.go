@@ -53,18 +53,17 @@ func needsPrepare(t *testing.T, check string, faults ...fault.Fault) {
 				}
 				serve(n.Name(), drawn.config(n.Name()), audit)
 			}).Watch(audit)
-			w.GoClient("c1", func(k *faultline.Client) {
-				user := &client{Client: k, member: "n1", settings: drawn, dial: dial, audit: audit}
+			only := addUser(audit, "c1", "n1", dial, func(user *user) {
 				user.Sleep(1500 * time.Millisecond)
 				for n := range user.Operations() {
 					user.Sleep(50 * time.Millisecond)
-					if _, ok := user.operate(register.Command{Do: "cas", Key: "r1", Value: fmt.Sprint(n)}, time.Second); ok {
+					if user.operate(register.Command{Do: "cas", Key: "r1", Value: fmt.Sprint(n)}, time.Second) {
 						user.operate(register.Command{Do: "get", Key: "r1"}, time.Second)
 					}
 				}
 			})
 			w.Script(faults...)
-			w.Eventually(progress, 2500*time.Millisecond, func() error { return audit.serves("n1", 4*time.Second) })
+			w.Eventually(progress, 2500*time.Millisecond, func() error { return areServed(4*time.Second, only) })
 			w.CheckHistory(linearizable, register.Model())
 		})
 		if err != nil {

@@ -10,43 +10,43 @@ import (
 	"github.com/hmdsefi/faultline/faultline"
 )
 
-// TestDeadStreams scripts the finding that the README describes. The harness must recognize it as the
-// known bug. A kill closes the connections of a process, so with kills the same script is harmless.
+// TestDeadStreams scripts the finding that the README describes. A kill closes the connections of a process, so with
+// kills the same script is harmless.
 func TestDeadStreams(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds a test binary with the simulated runtime")
 	}
 	faultline.ContinueSimulated(t)
+	const healed, patience = 9 * time.Second, 13 * time.Second // a read timeout would close dead streams much sooner
 	for crash, want := range map[fault.Kind]bool{fault.PowerLoss: true, fault.Kill: false} {
 		t.Run(string(crash), func(t *testing.T) {
-			var known *knownBug
-			out, err := faultline.Once(faultline.Options{Duration: 9*time.Second + Liveness, QuietFor: Liveness}, 1, func(w *faultline.World) {
-				known = crashFollowers(w, crash)
+			var users []*user
+			out, err := faultline.Once(faultline.Options{Duration: healed + patience, QuietFor: patience}, 1, func(w *faultline.World) {
+				users = crashFollowers(w, crash)
 			})
 			if err != nil || out.Failure != nil {
 				t.Fatal(err, out.Failure)
 			}
-			err = known.Check(nil)
+			err = areServed(healed, users...)
 			if t.Log(err); (err != nil) != want {
-				t.Errorf("the known bug has occurred: %v, want %v", err != nil, want)
+				t.Errorf("a member stays without a leader: %v, want %v", err != nil, want)
 			}
 		})
 	}
 }
 
 // crashFollowers restarts both followers at once, and later cuts off the leader while clients write.
-func crashFollowers(w *faultline.World, crash fault.Kind) *knownBug {
+func crashFollowers(w *faultline.World, crash fault.Kind) (users []*user) {
 	drawn := settings{Members: 3, SnapshotCount: 1000, CatchUp: 1000, Heartbeat: 100, BatchInterval: 100, BatchLimit: 100, PreVote: true}
 	names, audit := drawn.names(), newAudit(w)
-	members := w.GoServers(len(names), func(n *faultline.Node) { serve(n.Name(), drawn.config(n.Name()), audit) })
+	w.GoServers(len(names), func(n *faultline.Node) { serve(n.Name(), drawn.config(n.Name()), audit) })
 	for _, name := range names {
-		w.GoClient("client-"+name, func(k *faultline.Client) {
-			user := &client{Client: k, member: name, settings: drawn, dial: dial, audit: audit}
+		users = append(users, addUser(audit, "client-"+name, name, dial, func(user *user) {
 			for n := range user.Operations() {
 				user.Sleep(50 * time.Millisecond)
 				user.operate(register.Command{Do: "put", Key: "r1", Value: fmt.Sprint(n)}, 50*time.Millisecond)
 			}
-		})
+		}))
 	}
 	w.Role("leader", audit.leader)
 	w.Role("follower", func(n *faultline.Node) bool { return !audit.leader(n) })
@@ -54,5 +54,5 @@ func crashFollowers(w *faultline.World, crash fault.Kind) *knownBug {
 		fault.Fault{Kind: crash, At: 3 * time.Second, For: 50 * time.Millisecond, Target: fault.Target{Group: "servers", Role: "follower", Pick: fault.All}},
 		fault.Fault{Kind: fault.Isolate, At: 6 * time.Second, For: 3 * time.Second, Target: fault.Target{Group: "servers", Role: "leader"}},
 	)
-	return audit.checkProgress(members)
+	return users
 }

@@ -37,7 +37,7 @@ var brings = map[string][]string{
 		// What the tests of x/tools need is in the module graph; nothing of it is built.
 		"github.com/google/go-cmp", "github.com/yuin/goldmark", "golang.org/x/net", "golang.org/x/sys", "golang.org/x/telemetry"},
 	"harness-clients": withFaultline("harness-clients", "check", others),
-	"harness-etcd": withFaultline("harness-etcd", "check", porcupine,
+	"harness-etcd": withFaultline("harness-etcd", "workload", "check", porcupine,
 		"go.etcd.io/etcd/client/v3", "go.etcd.io/etcd/server/v3", others),
 	"harness-hashicorpraft": withFaultline("harness-hashicorpraft", "workload", "check", porcupine,
 		"github.com/hashicorp/raft", "github.com/hashicorp/raft-boltdb/v2", "github.com/hashicorp/raft-wal", others),

@@ -78,7 +78,7 @@ var table = map[string]moduleRule{
 		external: []string{"github.com/ThreeDotsLabs/watermill", "github.com/alicebob/miniredis/v2", "github.com/go-redsync/redsync/v4", "github.com/go-sql-driver/mysql", "github.com/jackc/pgx/v5", "github.com/redis/go-redis/v9", "golang.org/x/net", "google.golang.org/grpc", "google.golang.org/protobuf"},
 	},
 	"harness-etcd": {
-		siblings: []string{"kernel", "simnet", "simdisk", "fault", "history", "check", "faultline"},
+		siblings: []string{"kernel", "simdisk", "fault", "check", "faultline", "workload"},
 		external: []string{"go.etcd.io/etcd/api/v3", "go.etcd.io/etcd/client/pkg/v3", "go.etcd.io/etcd/client/v3", "go.etcd.io/etcd/server/v3", "go.uber.org/zap", "google.golang.org/grpc"},
 	},
 	"harness-etcdraft": {
