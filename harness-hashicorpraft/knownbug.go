@@ -1,6 +1,7 @@
 package hashicorpraft
 
 import (
+	"fmt"
 	"io"
 	"os"
 	"slices"
@@ -21,6 +22,7 @@ const (
 	snapshotLoop   knownBug = "snapshot-loop"
 	compactedPeer  knownBug = "compacted-peer"
 	stuckPipeline  knownBug = "stuck-pipeline"
+	lateSnapshot   knownBug = "late-snapshot"
 	sealedLog      knownBug = "sealed-log"
 )
 
@@ -71,4 +73,19 @@ func (t *transport) AppendEntries(id raft.ServerID, to raft.ServerAddress, req *
 		os.Exit(1)
 	}
 	return err
+}
+
+// newerSnapshots is the workaround for [lateSnapshot]. It refuses a snapshot that is older than the member's latest snapshot.
+type newerSnapshots struct{ raft.SnapshotStore }
+
+// Create implements [raft.SnapshotStore].
+func (s newerSnapshots) Create(version raft.SnapshotVersion, index, term uint64, members raft.Configuration, membersIndex uint64, t raft.Transport) (raft.SnapshotSink, error) {
+	known, err := s.List()
+	if err != nil {
+		return nil, err
+	}
+	if len(known) > 0 && known[0].Index > index {
+		return nil, fmt.Errorf("the snapshot at %d is older than the snapshot at %d", index, known[0].Index)
+	}
+	return s.SnapshotStore.Create(version, index, term, members, membersIndex, t)
 }

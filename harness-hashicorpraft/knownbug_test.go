@@ -15,7 +15,7 @@ import (
 
 // TestKnownBugs searches the cluster without the workarounds that RAFT_EXPOSE lists, so it fails.
 func TestKnownBugs(t *testing.T) {
-	known := []knownBug{fastHeartbeats, stuckTransfer, snapshotLoop, compactedPeer, stuckPipeline, sealedLog}
+	known := []knownBug{fastHeartbeats, stuckTransfer, snapshotLoop, compactedPeer, stuckPipeline, lateSnapshot, sealedLog}
 	var exposed []knownBug
 	for name := range strings.FieldsFuncSeq(os.Getenv("RAFT_EXPOSE"), func(r rune) bool { return r == ',' }) {
 		if exposed = append(exposed, knownBug(name)); !slices.Contains(known, knownBug(name)) {
@@ -31,6 +31,18 @@ func TestKnownBugs(t *testing.T) {
 		setup(w, draw(w), bugs{exposed: exposed})
 		w.Faults(Faults())
 	})
+}
+
+func TestOlderSnapshotIsRefused(t *testing.T) {
+	store := newerSnapshots{raft.NewInmemSnapshotStore()}
+	for _, c := range []struct {
+		index     uint64
+		isRefused bool
+	}{{159, false}, {105, true}, {159, false}, {160, false}} {
+		if _, err := store.Create(raft.SnapshotVersionMax, c.index, 2, raft.Configuration{}, 1, nil); (err != nil) != c.isRefused {
+			t.Errorf("the snapshot at %d gets %v; want a refusal: %v", c.index, err, c.isRefused)
+		}
+	}
 }
 
 // TestLogStaysSealed kills a program that appends to a log of raft-wal, when the log is about to record that a

@@ -56,8 +56,12 @@ func (m *member) main() {
 	check(os.MkdirAll(dir, 0o755))
 	store, err := m.open()
 	check(err)
-	snapshots, err := raft.NewFileSnapshotStore(dir, 2, io.Discard)
+	var snapshots raft.SnapshotStore
+	snapshots, err = raft.NewFileSnapshotStore(dir, 2, io.Discard)
 	check(err)
+	if m.bugs.avoids(lateSnapshot) {
+		snapshots = newerSnapshots{snapshots}
+	}
 	port := raftPort
 	if known, err := snapshots.List(); m.bugs.newPort && err == nil && len(known) > 0 {
 		port = ":7001"
