@@ -15,14 +15,14 @@ type client struct {
 	audit    *audit
 }
 
-// request calls etcd with a limit of time.
+// request calls etcd with a timeout.
 func (c *client) request(limit time.Duration, do request) error {
 	ctx, cancel := context.WithTimeout(context.Background(), limit)
 	defer cancel()
 	return c.send(ctx, do)
 }
 
-// resting returns how long clients will change nothing; 0 means that they work.
+// resting returns how long the clients of the lock will rest; 0 means that they work.
 func (c *client) resting() time.Duration {
 	const cycle = 6 * time.Second
 	left := cycle - time.Duration(c.Sim().Now())%cycle
@@ -32,7 +32,7 @@ func (c *client) resting() time.Duration {
 	return 0
 }
 
-// rest sleeps until clients work again.
+// rest sleeps until those clients work again.
 func (c *client) rest() {
 	if left := c.resting(); left > 0 {
 		c.Sleep(left)

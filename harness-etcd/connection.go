@@ -46,7 +46,7 @@ type session struct {
 // request is a call of etcd.
 type request func(ctx context.Context, etcd *clientv3.Client) error
 
-// send makes a request. It connects anew after an error, since connections can be dead for long before anybody notices.
+// send makes a request. It reconnects after an error, since connections can be dead for long before anybody notices.
 func (c *connection) send(ctx context.Context, do request) error {
 	s := c.join()
 	defer s.requests.Done()

@@ -15,7 +15,10 @@ import (
 // watched is the prefix of the workload's keys.
 const watched = "r"
 
-// store has the functions of the workload. They also tell the checker of revisions what each member has responded.
+// recovery is how long the members may take to serve again. Dead streams can delay them by 30 seconds, see TestDeadStreams.
+const recovery = 45 * time.Second
+
+// store has the functions of the workload. They also pass each member's responses to the checker of revisions.
 type store struct {
 	revisions *revision.Checker
 	dial      dialer
@@ -46,7 +49,7 @@ func (s *store) addWorkload(w *faultline.World, members []*faultline.Node, drawn
 		work = append(work, workload.Admin{Name: "defragment", Do: s.defragment})
 	}
 	electionTimeout := 10 * time.Duration(drawn.Heartbeat) * time.Millisecond
-	workload.Add(w, workload.Options{Servers: members, Takeover: 2 * electionTimeout}, work...)
+	workload.Add(w, workload.Options{Servers: members, Takeover: 2 * electionTimeout, Within: recovery}, work...)
 }
 
 func (s *store) send(c workload.Call, do request) error {
@@ -101,7 +104,7 @@ func (s *store) delete(c workload.Call, key string) error {
 	})
 }
 
-// compareAndSwap takes an empty old value for a key without a value.
+// compareAndSwap sets a key if it has the old value. An empty old value means that the key is absent.
 func (s *store) compareAndSwap(c workload.Call, key, old, value string) (swapped bool, err error) {
 	key, sent := watched+key, s.revisions.Begin(c.Node)
 	isUnchanged := clientv3.Compare(clientv3.Value(key), "=", old)

@@ -78,7 +78,7 @@ func (s *Sim) AfterEvents(f func(n *Node)) {
 }
 
 // Observe is like [Sim.AfterEvents] for an f that only looks at the simulator. [Config.Switch] is not called before it, so
-// f must use no package variable of a program. That saves much time where ordinary programs run.
+// f must use no package variable of a program. That is much faster where ordinary programs run.
 func (s *Sim) Observe(f func(n *Node)) {
 	if s.refuse("hook", nil) {
 		return

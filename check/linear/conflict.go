@@ -35,10 +35,7 @@ func (r *Result) conflict(m *Model) string {
 				rest = append(rest, run[i])
 			}
 		}
-		if canPrune(m, rest) {
-			return newPrunedSearcher(m, rest, l).run() == found
-		}
-		return newSearcher(m, rest, l).run() == found
+		return newFastestSearcher(m, rest, l).run() == found
 	}
 	for i := range suspects {
 		if fits(suspects[i : i+1]) {

@@ -29,7 +29,7 @@ func canPrune(m *Model, items []item) bool {
 // newPrunedSearcher is like [newSearcher] for items that [canPrune] accepts.
 func newPrunedSearcher(m *Model, items []item, l *limits) *searcher {
 	d := &demand{writers: map[any]int{}, waiting: map[any]int{}, named: map[any]bool{}}
-	d.writers[nil]++ // the initial state
+	d.writers[m.Init()]++
 	for i := range items {
 		switch c := items[i].call.(*Call); c.kind {
 		case read:
@@ -108,8 +108,20 @@ func (s *searcher) hasUrgentTwin(c, bound int32) bool {
 	return false
 }
 
-// locate finds the first return up to which items have no order. It is known that they have none in the end.
-func (r *Result) locate(m *Model, items []item) {
+// newFastestSearcher returns a searcher for a caller that needs an order, and no reason if there is none.
+func newFastestSearcher(m *Model, items []item, l *limits) *searcher {
+	if canPrune(m, items) {
+		return newPrunedSearcher(m, items, l)
+	}
+	return newSearcher(m, items, l)
+}
+
+// stepsPerItem is about how many steps a search takes for each item if it seldom backtracks.
+const stepsPerItem = 8
+
+// locate finds the first return up to which the items have no order. The whole history is known to have none. It reports
+// false if an earlier return may be the first, because a search has hit its limit.
+func (r *Result) locate(m *Model, items []item, steps int) (isFirst bool) {
 	var returns []int32
 	for _, it := range items {
 		if !it.optional {
@@ -117,9 +129,13 @@ func (r *Result) locate(m *Model, items []item) {
 		}
 	}
 	slices.Sort(returns)
+	isFirst = true
 	first := sort.Search(len(returns)-1, func(i int) bool {
 		prefix := Result{items: items, until: returns[i]}
-		return newPrunedSearcher(m, prefix.called(), &limits{most: conflictSteps, memory: DefaultMemory}).run() == impossible
+		end := newPrunedSearcher(m, prefix.called(), &limits{most: steps, memory: DefaultMemory}).run()
+		isFirst = isFirst && end != gaveUp
+		return end == impossible
 	})
 	r.stuck(Violated, items, returns[first])
+	return isFirst
 }

@@ -83,3 +83,29 @@ func TestWritesThatEndAtOnce(t *testing.T) {
 		}
 	}
 }
+
+func TestLongEasyHistoryIsNotSearchedTwice(t *testing.T) {
+	const operations = 12_000 // more than the first share of steps
+	event := uint64(0)
+	h := history.New(func() (time.Duration, uint64) { event++; return time.Duration(event), event })
+	for range operations {
+		h.Invoke("c", "put", writeCall(nil)).OK(nil)
+	}
+	res, err := linear.Checker{Model: linear.Register(toCall), Steps: operations + 1000}.Run(h.All())
+	if err != nil || res.Verdict != linear.OK {
+		t.Errorf("got %v, %v", res, err)
+	}
+}
+
+func TestPrunedSearchKnowsTheInitialValue(t *testing.T) {
+	event := uint64(0)
+	h := history.New(func() (time.Duration, uint64) { event++; return time.Duration(event), event })
+	h.Invoke("c", "put", writeCall("a")).OK(nil)
+	h.Invoke("c", "put", writeCall("initial")).OK(nil)
+	h.Invoke("c", "get", readCall("initial")).OK("initial")
+	m := linear.Register(toCall)
+	m.Init = func() any { return "initial" }
+	if res := linear.RunPruned(m, h.All()); res.Verdict != linear.OK {
+		t.Error(res)
+	}
+}

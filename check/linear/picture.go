@@ -60,7 +60,7 @@ func (r *Result) window() ([]item, any) {
 	for i := range before { // all but what cannot be placed
 		before[i].optional = before[i].optional || before[i].ret == r.until
 	}
-	s := newSearcher(r.model, before, &limits{most: DefaultSteps, memory: DefaultMemory})
+	s := newFastestSearcher(r.model, before, &limits{most: DefaultSteps, memory: DefaultMemory})
 	if s.run() != found {
 		return all[len(all)-mostDrawn:], r.model.Init()
 	}

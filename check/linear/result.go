@@ -48,7 +48,7 @@ type Result struct {
 	model *Model
 	items []item // of the key
 	until int32  // the return of Op
-	alone bool   // Op fits into no order, whether or not there is one of the others
+	alone bool   // Op is at or after a violation, and the operations before it may have no order either
 }
 
 // begin judges operations of one key that need no search, and returns the search
@@ -73,11 +73,15 @@ func (r *Result) begin(m *Model, p *part, items []item, l *limits) *searcher {
 // resume goes on with a search, and returns it if it is not over.
 func (r *Result) resume(p *part, s *searcher) *searcher {
 	*r = Result{Verdict: OK, Key: r.Key, Order: r.Order}
+	steps, depth := s.limits.steps, len(s.frames)
 	switch s.run() {
 	case impossible:
 		if s.demand != nil {
-			r.locate(s.m, s.items)
-			r.Why = "no order gives it that result" + r.conflict(s.m) + r.failedValue(p)
+			r.alone = !r.locate(s.m, s.items, max(conflictSteps, 2*s.limits.steps))
+			if r.Why = "the operations up to it have no valid order"; !r.alone {
+				r.Why += r.conflict(s.m)
+			}
+			r.Why += r.failedValue(p)
 			return nil
 		}
 		r.stuck(Violated, s.items, s.frontier)
@@ -93,7 +97,8 @@ func (r *Result) resume(p *part, s *searcher) *searcher {
 		}
 		r.stuck(Unknown, s.items, s.frontier)
 		r.Why = s.why()
-		if s.demand == nil && canPrune(s.m, s.items) {
+		isStalled := s.limits.steps-steps > stepsPerItem*(len(s.frames)-depth)
+		if isStalled && s.demand == nil && canPrune(s.m, s.items) {
 			return newPrunedSearcher(s.m, s.items, s.limits)
 		}
 		return s

@@ -34,8 +34,8 @@ type searcher struct {
 	cost   int
 	limits *limits
 	demand *demand // nil unless the search is pruned
-	marks  marks // what is being compared
-	placed marks // what is used in the configuration that is expanded
+	marks  marks   // what is being compared
+	placed marks   // what is used in the configuration that is expanded
 
 	frames []frame
 	set    [2]uint64 // hash of the certain items that are placed

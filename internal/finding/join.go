@@ -26,7 +26,7 @@ func GroupCauses[T any](items []T, causeOf func(T) Cause) [][]T {
 	return joinMissingDrain(joinDirections(groups, causeOf), causeOf)
 }
 
-// cutUnsureOutages sets apart each outage that joins a failure which says more of its origin. Such an outage fits several
+// cutUnsureOutages sets apart each outage that joins a failure with a more precise origin. Such an outage fits several
 // bugs that break the same page, so it must not join their findings. The outages that say most come first.
 func cutUnsureOutages[T any](items []T, causeOf func(T) Cause) (sure, unsure []T) {
 	for _, item := range items {

@@ -176,7 +176,7 @@ func (s *Sweep) doubtPasses() {
 		case len(lost) > 0:
 			sus.doubt = "its runs cannot show it, because the test no longer has " + human.List(lost, 3) + "; run the whole test"
 		case changes == nil:
-			sus.doubt = "its runs pass, but its record lacks the evidence for a fix, as those of earlier releases do; run the whole test"
+			sus.doubt = "its runs pass, but its record has no evidence for a fix, because an earlier release wrote it; run the whole test"
 		default:
 			sus.doubt = changes.Doubt(sus.Finding)
 		}

@@ -67,8 +67,8 @@ type Load struct {
 	MayStarve bool
 	// IsAfterFault says that the repeats try to confirm a leak that one fault has shown.
 	IsAfterFault bool
-	// IsStillDue says that all repeats have failed. So a later server error must be what a plain repeat gets.
-	IsStillDue bool
+	// AllRepeatsFailed says that no repeat has succeeded. So a later server error must be what a plain repeat gets.
+	AllRepeatsFailed bool
 
 	// Samples has a count before the first repeat, and after each repeat. Jobs are only counted twice.
 	Samples []Held

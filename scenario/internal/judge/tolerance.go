@@ -168,7 +168,7 @@ var tolerances = [...]struct {
 		format:   "%s can find nothing while %s runs, and gets a server error before that step",
 	},
 	fallback: {
-		what:     "A fault makes a read succeed with a wrong response. After a cut response, the read says so, or responds alike when that call fails outright.",
+		what:     "A fault makes a read succeed with a wrong response. After a cut response, the read says so, or gives the same response when that call fails outright.",
 		reason:   "That may be a fallback.",
 		severity: Warning,
 		format:   "a fault can make %s succeed with a wrong response: %v",

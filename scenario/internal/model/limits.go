@@ -59,7 +59,7 @@ func (m *Model) limitsOfMarks() []string {
 	for i, step := range m.Scenario.Steps {
 		switch known := &m.Steps[i]; {
 		case len(known.Marks) > 0:
-			marked = append(marked, fmt.Sprintf("%s %q", step.Name, known.Marks.Deciding()))
+			marked = append(marked, fmt.Sprintf("%s %q", step.Name, known.Marks.Names()))
 		case len(step.Saves) == 0 && len(state.ScalarsOf(known.Answer.Body)) > 0:
 			unmarked = append(unmarked, step.Name)
 		}

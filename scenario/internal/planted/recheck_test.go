@@ -80,7 +80,7 @@ func TestRecheckTellsAFixFromAnEdit(t *testing.T) {
 	list.Program = nil // as in an earlier release
 	must(list.Write(lists[0]))
 	output, _ = accepting(t, "", "fixed", "FAULTLINE_RECHECK="+lists[0]).CombinedOutput()
-	if !strings.Contains(string(output), "1: unclear: its runs pass, but its record lacks the evidence") {
+	if !strings.Contains(string(output), "1: unclear: its runs pass, but its record has no evidence") {
 		t.Errorf("a list without evidence gets another verdict:\n%s", output)
 	}
 }

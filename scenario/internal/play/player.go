@@ -24,7 +24,7 @@ type Player struct {
 	Spec   *judge.Spec
 	record judge.History
 	Start  StartCheck
-	// ListedAt is the line of the test that has asked for this run, such as that of its first side. It may be empty.
+	// ListedAt is the line of the test that has asked for this run, such as the line of its first step. It may be empty.
 	ListedAt string
 
 	// These fields say how far the run has come.

@@ -67,7 +67,7 @@ func isTurnedAway(got *script.Answer) bool {
 
 // isStuck reports whether the response to a step shows that the service has not recovered from a load.
 func isStuck(load *judge.Load, got *script.Answer) bool {
-	return isTurnedAway(got) || load.IsStillDue && got.IsServerFailure()
+	return isTurnedAway(got) || load.AllRepeatsFailed && got.IsServerFailure()
 }
 
 func circumstanceOf(got *script.Answer) string {
@@ -128,7 +128,7 @@ func RepeatFailedCall(p *Player, a trial.Attempt) {
 	}
 	load := &judge.Load{Subject: a.Load.Name, Steps: a.Load.Steps, How: "when one of its calls keeps failing"}
 	for n := 1; n < times && p.System.WhileCallFails(true, send) && goesOn(); n++ {
-		load.IsStillDue = !got.OK() && (n == 1 || load.IsStillDue)
+		load.AllRepeatsFailed = !got.OK() && (n == 1 || load.AllRepeatsFailed)
 		if got.Reason == judge.RateLimited {
 			time.Sleep(time.Second)
 		}

@@ -20,28 +20,23 @@ func ScalarsOf(body []byte) Marks {
 
 // LostIn returns the name of a mark that a failed request's body lacks. It returns "" for a success.
 //
-// If some marks are true, they alone decide, and one of them is enough for a success. The others may be about a part of
-// the work, as in {"ok": true, "notified": false}.
+// Of the marks that are true, one is enough. The others may be about a part of the work, as in {"ok": true, "notified": false}.
 func (m Marks) LostIn(body []byte) string {
 	if len(m) == 0 {
 		return ""
 	}
-	got, names := ScalarsOf(body), m.Deciding()
-	lost := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return got[name] == m[name] })
-	if len(lost) == 0 || len(lost) < len(names) && m[lost[0]] == true {
-		return ""
+	got, names := ScalarsOf(body), m.Names()
+	hasKeptFlag := slices.ContainsFunc(names, func(name string) bool { return m[name] == true && got[name] == true })
+	for _, name := range names {
+		if got[name] != m[name] && (m[name] != true || !hasKeptFlag) {
+			return name
+		}
 	}
-	return lost[0]
+	return ""
 }
 
-// Deciding returns the sorted names of the marks that [Marks.LostIn] looks at.
-func (m Marks) Deciding() []string {
-	names := slices.Sorted(maps.Keys(m))
-	if flags := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return m[name] != true }); len(flags) > 0 {
-		return flags
-	}
-	return names
-}
+// Names returns the sorted names of the marks.
+func (m Marks) Names() []string { return slices.Sorted(maps.Keys(m)) }
 
 // KeepThoseOf drops the marks that a successful body lacks.
 func (m Marks) KeepThoseOf(body []byte) {

@@ -59,7 +59,8 @@ func TestBodyLosesAMark(t *testing.T) {
 func TestOneTrueMarkIsASuccess(t *testing.T) {
 	marks := ScalarsOf([]byte(`{"ok": true, "notified": true, "kind": "vote"}`))
 	for body, want := range map[string]string{
-		`{"ok": true, "notified": false}`:                  "",
+		`{"ok": true, "notified": false, "kind": "vote"}`:  "",
+		`{"ok": true, "notified": true, "kind": "error"}`:  "kind",
 		`{"ok": false, "notified": false, "kind": "vote"}`: "notified",
 	} {
 		if got := marks.LostIn([]byte(body)); got != want {
