@@ -82,7 +82,7 @@ func (f *findings) add(a *attempt, runs int, isTold bool) *sighting {
 	}
 	s := &sighting{job: a.job, recipe: a.recipe, failure: a.run.Failure, runs: runs, isTold: isTold}
 	s.Diagnosis, s.symptoms = *glance, a.job.symptoms(glance)
-	s.harshest, s.means = s.Cause.Trigger, meansOfFailure(a.run)
+	s.harshest, s.means = s.Cause.Trigger, f.meansOfFailure(a.run)
 	if a.sifted != nil && a.sifted.New != nil && a.sifted.New.Diagnosis != nil {
 		s.Diagnosis = *a.sifted.New.Diagnosis
 	}

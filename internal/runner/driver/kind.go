@@ -58,6 +58,8 @@ type Policy struct {
 	// Means names what the test has today to show a cause, beside its operations, nodes, checks and faults. A finding is
 	// not fixed if the test has lost any of that. It may be nil.
 	Means func(finding.Cause) []string
+	// OwnFaults says how the kind has treated faults in a run. It may be nil.
+	OwnFaults func(*run.Result) OwnFaults
 	// KnownFailures returns the systematic runs that are known to fail. A sweep makes them even if it makes no other such run.
 	// It may be nil.
 	KnownFailures func() []*search.Run

@@ -55,7 +55,7 @@ func (c *State) evidenceOf(j report.Job, x *run.Result) []byte {
 	if c.policy.NoRecheck != "" || !x.IsRepeatable() {
 		return nil
 	}
-	listed := recheck.Finding{Means: meansOfFailure(x)}
+	listed := recheck.Finding{Means: c.meansOfFailure(x)}
 	var location finding.Location
 	if d := c.kind.Glance(x); d != nil {
 		if location = d.Heading(x.Failure).Location; d.HasDetails {

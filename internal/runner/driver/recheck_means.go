@@ -12,23 +12,36 @@ import (
 // A run that passes says nothing of a finding if the test has lost the step, the check or the fault that has shown it.
 // These are the finding's means. Each is a phrase that can follow "the test no longer has".
 
+// OwnFaults says how a kind of test has treated faults in a run.
+type OwnFaults struct {
+	Unscheduled []fault.Kind // it has caused them by itself, so no schedule shows them
+	Tolerated   []fault.Kind // their harm is only a warning
+}
+
+func (c *State) ownFaults(x *run.Result) OwnFaults {
+	if c.policy.OwnFaults == nil {
+		return OwnFaults{}
+	}
+	return c.policy.OwnFaults(x)
+}
+
 // meansIn returns all means that a run has.
-func meansIn(x *run.Result) []string {
+func (c *State) meansIn(x *run.Result) []string {
 	all := func(string) bool { return true }
-	return meansWith(x, all, func(fault.Kind) bool { return true })
+	return c.meansWith(x, all, func(fault.Kind) bool { return true })
 }
 
 // meansOfFailure returns the means that a failed run has used.
-func meansOfFailure(x *run.Result) []string {
+func (c *State) meansOfFailure(x *run.Result) []string {
 	hasFailed := func(check string) bool { return check == x.Failure.Check }
-	return meansWith(x, hasFailed, func(kind fault.Kind) bool {
+	return c.meansWith(x, hasFailed, func(kind fault.Kind) bool {
 		hasFired := func(f fault.Fault) bool { return f.Kind == kind && f.Outcome == fault.Fired }
-		return slices.ContainsFunc(x.System.Injector.Faults(), hasFired) || kind == fault.HangUp && x.Scenario.HasHungUp
+		return slices.ContainsFunc(x.System.Injector.Faults(), hasFired) || slices.Contains(c.ownFaults(x).Unscheduled, kind)
 	})
 }
 
 // meansWith returns the operations and the nodes of a run, with some of its checks and its rules for faults.
-func meansWith(x *run.Result, wantsCheck func(name string) bool, wantsFault func(fault.Kind) bool) (means []string) {
+func (c *State) meansWith(x *run.Result, wantsCheck func(name string) bool, wantsFault func(fault.Kind) bool) (means []string) {
 	if x.System == nil || x.System.Sim == nil {
 		return nil
 	}
@@ -51,7 +64,7 @@ func meansWith(x *run.Result, wantsCheck func(name string) bool, wantsFault func
 			means = append(means, fmt.Sprint("a rule for the fault ", rule.Kind))
 		}
 	}
-	if wantsFault(fault.FileError) && !x.Scenario.ToleratesFileErrors {
+	if wantsFault(fault.FileError) && !slices.Contains(c.ownFaults(x).Tolerated, fault.FileError) {
 		means = append(means, "a rule of its own for file errors, such as fault.BadCalls()")
 	}
 	return means

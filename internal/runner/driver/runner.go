@@ -38,7 +38,7 @@ func (rn *runner) executeUntil(r run.Config, deadline time.Time) *run.Result {
 	rn.leakedGoroutine = rn.leakedGoroutine || x.TimeoutReason != ""
 	rn.dataRaces.addReferences(x.References)
 	if rn.means != nil {
-		for _, m := range meansIn(x) {
+		for _, m := range rn.meansIn(x) {
 			rn.means[m] = true
 		}
 	}

@@ -59,7 +59,7 @@ var nodeNames = run.NodeNames{"customer": "client"}
 func (k *Kind) Prepare(s *driver.Sweep) (driver.Policy, error) {
 	policy, err := k.Kind.Prepare(s)
 	policy.References, policy.Postpones, policy.HasShortSchedules = k.Engine, true, true
-	policy.HasExactNeighbors, policy.Means = true, k.means
+	policy.HasExactNeighbors, policy.Means, policy.OwnFaults = true, k.means, ownFaults
 	policy.KnownFailures = k.Engine.FailedReferences
 	k.HasOverview, policy.GoesOnAfterFindings = true, false // Options.KeepGoing decides
 

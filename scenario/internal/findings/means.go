@@ -6,7 +6,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/finding"
+	"github.com/hmdsefi/faultline/internal/runner/driver"
+	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/scenario/internal/judge"
 	"github.com/hmdsefi/faultline/scenario/internal/script"
 	"github.com/hmdsefi/faultline/scenario/internal/state"
@@ -34,6 +37,17 @@ func (k *Kind) means(c finding.Cause) (means []string) {
 		}
 	}
 	return means
+}
+
+// ownFaults is [driver.Policy.OwnFaults].
+func ownFaults(x *run.Result) (own driver.OwnFaults) {
+	if x.Scenario.HasHungUp {
+		own.Unscheduled = []fault.Kind{fault.HangUp}
+	}
+	if x.Scenario.ToleratesFileErrors {
+		own.Tolerated = []fault.Kind{fault.FileError}
+	}
+	return own
 }
 
 func demandsOn(step *script.Step, request string) (demands []string) {
