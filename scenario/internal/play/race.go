@@ -116,10 +116,12 @@ func (p *Player) repairRace() (hasActed bool) {
 // namesOfRacers returns [run.Scenario.Racers]. It leaves out the reads, because many bugs can break one read.
 func (p *Player) namesOfRacers() (names []string) {
 	for _, r := range p.racers {
-		if r.Role == judge.RoleStep {
+		switch r.Role {
+		case judge.RoleStep:
 			names = append(names, p.Steps[r.Index].Name)
-		} else if r.Role == judge.RoleJob {
+		case judge.RoleJob:
 			names = append(names, p.Model.Jobs[r.Index].Name)
+		default:
 		}
 	}
 	if len(names) == 0 && len(p.racers) > 0 {
