@@ -78,6 +78,7 @@ func TestAgentFromSeedToPin(t *testing.T) {
 	module, artifacts := example(t), t.TempDir()
 	find := exec.Command("go", "test", "-count=1", "-run", "^TestPlanted$/^AckBeforeSync$", "./examples/kv")
 	find.Dir, find.Env = module, append(os.Environ(), "KV_PLANTED=1", "FAULTLINE_ARTIFACTS="+artifacts, "FAULTLINE_SHRINK=5s")
+	find.Env = append(find.Env, "FAULTLINE_KEEP_GOING=0") // the bug breaks other checks too
 	if out, err := find.CombinedOutput(); err == nil {
 		t.Fatalf("the planted bug was not found:\n%s", out)
 	}
