@@ -131,7 +131,7 @@ func TestAgreesWithGoTest(t *testing.T) {
 	plainOut, _ := exec.CommandContext(t.Context(), "go", "test", "-vet=off", "-count=1", "-json", "./...").Output() // tests fail
 	ours, plain := decodeEvents(t, out), decodeEvents(t, string(plainOut))
 	if len(result.Missing) > 0 {
-		t.Errorf("tests have no outcome: %q", result.Missing)
+		t.Errorf("tests have no outcome: %q\n%s", result.Missing, out)
 	}
 	for n := range *generatedPackages {
 		path := fmt.Sprint("example.com/generated/p", n)
