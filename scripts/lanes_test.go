@@ -78,6 +78,7 @@ func TestLanesThatRun(t *testing.T) {
 		{"named lanes", ciRun{args: []string{"race", "vet"}}, []string{"race", "vet"}, 0},
 		{"a failure does not stop the others", ciRun{lane: "vet", status: 1}, required, 1},
 		{"a failure in the background counts", ciRun{lane: "lint", status: 1}, required, 1},
+		{"so does a failure of a later lane there", ciRun{lane: "cross", status: 1}, required, 1},
 		{"a skip fails a workflow", ciRun{lane: "vet", status: 77, action: "true"}, required, 1},
 		{"a wrong name runs nothing", ciRun{args: []string{"vet", "tset"}}, nil, 2},
 	} {

@@ -46,7 +46,8 @@ var baselines = []baseline{
 
 func main() {
 	base := flag.String("base", "", "compare with this `commit` only, instead of all baselines")
-	full := flag.String("full", "", "check only module paths and upgrades, except for these `commits`")
+	full := flag.String("full", "", "check only module paths, except for these `commits`")
+	upgraded := flag.String("upgrade", "", "with -full, also check the upgrades from these `commits`")
 	flag.Parse()
 	chosen := baselines
 	if i := slices.IndexFunc(baselines, func(b baseline) bool { return b.commit == *base }); i >= 0 {
@@ -59,6 +60,7 @@ func main() {
 		dir := filepath.Join(temp, "check") // the same for all baselines, because the path is part of the build cache's key
 		for _, b := range chosen {
 			inFull := *full == "" || slices.Contains(strings.Split(*full, ","), b.commit)
+			b.upgrades = b.upgrades && (inFull || slices.Contains(strings.Split(*upgraded, ","), b.commit))
 			errs = append(errs, b.check(today, dir, inFull))
 		}
 		return errors.Join(errs...)

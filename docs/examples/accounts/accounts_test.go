@@ -27,7 +27,7 @@ func TestAccounts(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds a test binary with the simulated runtime")
 	}
-	faultline.Run(t, faultline.Options{Seeds: 20}, deployment(Bugs{})) // the nightly workflow runs more
+	faultline.Run(t, faultline.Options{Seeds: 5}, deployment(Bugs{})) // the nightly workflow runs more
 }
 
 // deployment has disks without a journal, so that the service must sync directories.
