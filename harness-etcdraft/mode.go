@@ -170,8 +170,7 @@ func drawMode(r *rand.Rand, cfg *Config) *Mode {
 	if m.MaxSizePerMsg < unlimited && coin(50) {
 		m.MaxInflightBytes = m.MaxSizePerMsg + pick[uint64](r, 64, 1024)
 	}
-	mayMiss := m.mayMiss(cfg)
-	m.Missing = r.IntN(mayMiss + 1)
+	m.Missing = r.IntN(m.mayMiss(cfg) + 1)
 	m.SnapshotTwice = pick[uint32](r, 0, 0, 300_000)
 	if cfg.Membership && r.IntN(8) == 0 {
 		m.SafetyOnly = true
@@ -208,7 +207,7 @@ func drawMode(r *rand.Rand, cfg *Config) *Mode {
 		cfg.Tune(m)
 	}
 	m.Clients = cmp.Or(m.Clients, clients)
-	m.Missing = max(min(m.Missing, mayMiss), 0)
+	m.Missing = max(min(m.Missing, m.mayMiss(cfg)), 0) // Tune can change the limit
 	m.avoidHazards(cfg)
 	return m
 }

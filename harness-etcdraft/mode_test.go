@@ -22,3 +22,18 @@ func TestModesVary(t *testing.T) {
 		t.Errorf("the values of ElectionTick are %v, want at least three", got)
 	}
 }
+
+// Raft needs too long for an election if these modes also lack a voter.
+func TestTunedModeLimitsMissingVoters(t *testing.T) {
+	for name, tune := range map[string]func(*Mode){
+		"rolling":     func(m *Mode) { m.Rolling = true },
+		"no pre-vote": func(m *Mode) { m.PreVote = false },
+	} {
+		cfg := Config{Tune: tune}.must(t)
+		for seed := range uint64(100) {
+			if m := drawMode(rand.New(rand.NewPCG(seed, 0)), &cfg); m.Missing != 0 {
+				t.Fatalf("%s: seed %d leaves out %d of 3 voters, want 0", name, seed, m.Missing)
+			}
+		}
+	}
+}
