@@ -20,6 +20,7 @@ import (
 )
 
 func findingScenarios() map[string]scenario {
+	fixed := os.Getenv("FIXED")
 	kills := fault.Rules{{
 		Kind:   fault.Kill,
 		Every:  20 * time.Millisecond,
@@ -29,7 +30,7 @@ func findingScenarios() map[string]scenario {
 	// The server fails soon after each restart, and that hides a failure near the end of the run.
 	twoBugs := func(_ *testing.T, w *World) {
 		w.Server("n1", Main(func(n *Node, p *kernel.Proc) {
-			if n.Boot() > 1 && os.Getenv("FIXED") == "" {
+			if n.Boot() > 1 && fixed == "" {
 				w.Fail("durable", "boot %d has forgotten the count", n.Boot())
 			}
 			p.Sleep(time.Hour)
@@ -87,7 +88,7 @@ func findingScenarios() map[string]scenario {
 			began := w.Sim().Now()
 			p.Sleep(time.Second)
 			wasPaused := w.Sim().Now().Sub(began) > 1100*time.Millisecond
-			if wasPaused && os.Getenv("FIXED") == "" || n.Boot() > 1 && os.Getenv("FIXED") != "both" {
+			if wasPaused && fixed == "" || n.Boot() > 1 && fixed != "both" {
 				w.Fail("count", "the count is wrong")
 			}
 			p.Sleep(time.Hour)
