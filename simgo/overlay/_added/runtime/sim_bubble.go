@@ -28,6 +28,7 @@ type simBubble struct {
 	impatient  bool       // it yields because of simPatience
 	byTurns    bool       // they alone tell when all goroutines are at rest, see sim_settle.go
 	settling   guintptr   // the simulator, while it waits for that
+	keptActive bool       // the simulator adds one to the bubble's count of activity, see sim_settle.go
 
 	// Goroutines that were made runnable by another thread, or while the turn was in transit. The thread
 	// that has the turn adds them to the queue.
@@ -100,7 +101,10 @@ func simStart(bubble *synctestBubble, root *g) {
 	b.processes = make([]*simProcess, 1, 16)
 	b.digest = simDigestSeed
 	b.turn.set(root)
-	b.on, b.byTurns = true, !raceenabled
+	b.on, b.byTurns, b.keptActive = true, !raceenabled, raceenabled
+	if b.keptActive {
+		bubble.incActive()
+	}
 }
 
 // draw sets what choices and random numbers are drawn from.

@@ -4,7 +4,8 @@ package runtime
 // of each goroutine, to see when all are at rest. In a simulation the turns tell it: all are at
 // rest when nobody is left to get the turn. So the bubble only counts goroutines that begin and
 // end, until the simulation is over. With the race detector it counts as usual, because the
-// detector learns from that what has happened before.
+// detector learns from that what has happened before. The simulator then keeps the bubble active,
+// except in simSettle. Otherwise a simulator that waits for the real machine would be a deadlock.
 
 // uncounted reports whether the bubble need not know of a change in the status of a goroutine.
 //
@@ -23,10 +24,15 @@ func simSettle() (interrupted bool) {
 	}
 	simSteps.current++
 	b.step++
-	if b.byTurns {
+	switch {
+	case b.byTurns:
 		b.settling.set(gp)
 		gopark(nil, nil, waitReasonSynctestWait, traceBlockSynctest, 0)
-	} else {
+	case b.keptActive:
+		gp.bubble.decActive()
+		synctestWait()
+		gp.bubble.incActive()
+	default:
 		synctestWait()
 	}
 	simSteps.current++
@@ -44,6 +50,10 @@ func simSettle() (interrupted bool) {
 func simCountWaiting() {
 	me := getg()
 	bubble := me.bubble
+	if bubble.sim.keptActive {
+		bubble.sim.keptActive = false
+		bubble.decActive()
+	}
 	if !bubble.sim.byTurns {
 		return
 	}

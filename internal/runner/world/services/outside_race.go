@@ -1,5 +1,0 @@
-//go:build race
-
-package services
-
-const hasRaceDetector = true
