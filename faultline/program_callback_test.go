@@ -176,3 +176,27 @@ func TestCheckDrawsRandomBytes(t *testing.T) {
 		t.Errorf("the program reads %q alone, and %q beside the check", alone, observed)
 	}
 }
+
+// TestSetupLeavesAGoroutine: such a goroutine cannot outlive the simulation, so the error names its line.
+func TestSetupLeavesAGoroutine(t *testing.T) {
+	ContinueSimulated(t)
+	var line int
+	for _, waits := range []bool{true, false} {
+		_, err := Once(Options{Duration: time.Second}, 1, func(w *World) {
+			w.GoServers(1, func(*Node) { time.Sleep(time.Hour) })
+			end := make(chan struct{})
+			line = thisLine() + 1
+			go func() { <-end }()
+			w.Final("ends the goroutine", func() error {
+				if !waits {
+					close(end)
+				}
+				return nil
+			})
+		})
+		want := fmt.Sprintf("has started a goroutine at program_callback_test.go:%d,", line)
+		if waits && !strings.Contains(fmt.Sprint(err), want) || !waits && err != nil {
+			t.Errorf("the goroutine waits: %v; the error is %v", waits, err)
+		}
+	}
+}

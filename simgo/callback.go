@@ -33,8 +33,23 @@ func (r *Runtime) refusesCallback(what string, stack []uintptr) bool {
 	return true
 }
 
+// endStrays ends the goroutines that the setup or a callback has left behind, and refuses the run if there are any.
+func (r *Runtime) endStrays() {
+	if r.Refusal() == nil { // a refused callback may try again forever
+		door.settle()
+	}
+	pc := door.killStrays()
+	if pc == 0 {
+		return
+	}
+	err := fmt.Errorf("simgo: the setup or a callback has started a goroutine at %s, which still waits at the end of the run. "+
+		"It belongs to no node, and cannot outlive the simulation. "+
+		"Start it in a node (World.GoServer or World.GoClient), or do that work before faultline.Run", placeOf(framesOf([]uintptr{pc})[0]))
+	r.refusal.CompareAndSwap(nil, &err)
+}
+
 // Refusal returns the error of the first callback that has tried to use the real network, or nil. Any goroutine may
-// call it, also while that callback hangs.
+// call it, also while that callback hangs. After [Runtime.Run] it also reports a goroutine that belongs to no program.
 func (r *Runtime) Refusal() error {
 	if err := r.refusal.Load(); err != nil {
 		return *err

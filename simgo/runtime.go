@@ -250,11 +250,9 @@ func (r *Runtime) close() {
 		p.end()
 	}
 	r.live = nil
-	if r.Refusal() != nil {
-		door.killStrays()
-	}
 	r.newTimers = door.newTimers()
 	r.keepAlternatives()
+	r.endStrays()
 	running, silentTest = nil, false
 }
 

@@ -45,8 +45,9 @@ func (gp *g) simFirstGoStatement() uintptr {
 	return gp.gopc
 }
 
-// simKillStrays ends the goroutines that callbacks have started. The bubble cannot end while they wait.
-func simKillStrays() {
+// simKillStrays ends the goroutines that the setup and callbacks have started. The bubble cannot end while they wait.
+// It returns the go statement from which the oldest of them descends, or 0 if there are none.
+func simKillStrays() (goStatement uintptr) {
 	me := getg()
 	var strays []*g
 	forEachGRace(func(gp *g) {
@@ -55,7 +56,12 @@ func simKillStrays() {
 			strays = append(strays, gp)
 		}
 	})
+	oldest := ^uint64(0)
 	for _, gp := range strays {
+		if gp.goid < oldest {
+			oldest, goStatement = gp.goid, gp.simFirstGoStatement()
+		}
 		systemstack(func() { simEnd(gp) })
 	}
+	return goStatement
 }

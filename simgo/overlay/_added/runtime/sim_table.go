@@ -93,7 +93,7 @@ type simTable struct {
 
 	// See sim_callback.go. The simulator sets the first.
 	usesNetwork func(what string, stack []uintptr) (refused bool)
-	killStrays  func() // ends the goroutines that belong to no process
+	killStrays  func() (goStatement uintptr) // ends the goroutines that belong to no process, and tells where one was started
 
 	// Also set by the simulator, see sim_recover.go. answered is called only after recovered has returned true.
 	recovered func(goroutine uint64, v any) (isSuspect bool)

@@ -92,7 +92,7 @@ type table struct {
 
 	// See sim_callback.go. The simulator sets the first.
 	usesNetwork func(what string, stack []uintptr) (refused bool)
-	killStrays  func() // ends the goroutines that belong to no process
+	killStrays  func() (goStatement uintptr) // ends the goroutines that belong to no process, and tells where one was started
 
 	// Also set by the simulator, see sim_recover.go. answered is called only after recovered has returned true.
 	recovered func(goroutine uint64, v any) (isSuspect bool)
@@ -476,4 +476,4 @@ type who struct {
 	ordinal uint32  // in its process, from 1
 }
 
-const tableVersion uint64 = 0x3c71791f1b3d5c4d
+const tableVersion uint64 = 0x795fb3d0bc37a225
