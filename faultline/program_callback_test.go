@@ -108,7 +108,7 @@ func TestCallbacksCannotUseTheNetwork(t *testing.T) {
 func TestSetupUsesTheNetwork(t *testing.T) {
 	ContinueSimulated(t)
 	server := startRealServer(t)
-	_, err := Once(Options{Duration: time.Second}, 1, func(w *World) {
+	out, err := Once(Options{Duration: time.Second}, 1, func(w *World) {
 		w.GoServers(1, func(*Node) { time.Sleep(time.Hour) })
 		conn, err := net.Dial("tcp", server.Listener.Addr().String())
 		if err != nil {
@@ -123,8 +123,8 @@ func TestSetupUsesTheNetwork(t *testing.T) {
 			t.Errorf("the response is %q, %v", response, err)
 		}
 	})
-	if err != nil {
-		t.Error(err)
+	if err != nil || out.Failure != nil {
+		t.Errorf("the run has the error %v and the failure %v", err, out.Failure)
 	}
 }
 

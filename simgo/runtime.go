@@ -340,6 +340,9 @@ func (r *Runtime) settle() bool {
 		return false // as after most events
 	}
 	r.changed = false
+	if r.turns == 0 { // the setup may have waited for the real machine, before any program has run
+		_, _, r.realIO = door.stats()
+	}
 	r.followCallers()
 	r.noteNextEvent()
 	if interrupted := door.settle(); interrupted {
