@@ -68,38 +68,48 @@ func (room *Room) list(w http.ResponseWriter, _ *http.Request) {
 	_ = json.NewEncoder(w).Encode(messages)
 }
 
-// serve sends messages and pings to a member, until one of them fails or the context ends.
-func (room *Room) serve(ctx context.Context, send func(string) error, ping func() error) {
-	ctx, cancel := context.WithCancel(ctx)
+// join adds a member. A handler calls it before the handshake, so that the member gets each message
+// that is posted after the handshake.
+func (room *Room) join(r *http.Request) *member {
+	ctx, cancel := context.WithCancel(r.Context())
 	m := &member{queue: make(chan string, queueLength), gone: ctx.Done(), drop: cancel}
 	room.mu.Lock()
+	defer room.mu.Unlock()
 	room.members = append(room.members, m)
-	room.mu.Unlock()
+	return m
+}
+
+func (room *Room) leave(m *member) {
+	m.drop()
+	room.mu.Lock()
+	defer room.mu.Unlock()
+	room.members = slices.DeleteFunc(room.members, func(other *member) bool { return other == m })
+}
+
+// serve sends messages and pings to the member, until one of them fails or the member is gone.
+func (m *member) serve(send func(string) error, ping func() error) {
 	for err := error(nil); err == nil; {
 		select {
 		case text := <-m.queue:
 			err = send(text)
 		case <-time.After(pingInterval):
 			err = ping()
-		case <-ctx.Done():
-			err = ctx.Err()
+		case <-m.gone:
+			return
 		}
 	}
-	cancel()
-	room.mu.Lock()
-	defer room.mu.Unlock()
-	room.members = slices.DeleteFunc(room.members, func(other *member) bool { return other == m })
 }
 
 func (room *Room) joinWithGorilla(w http.ResponseWriter, r *http.Request) {
+	m := room.join(r)
+	defer room.leave(m)
 	conn, err := new(gorilla.Upgrader).Upgrade(w, r, nil)
 	if err != nil {
 		return
 	}
 	defer func() { _ = conn.Close() }()
-	ctx, cancel := context.WithCancel(r.Context())
 	go func() {
-		defer cancel()
+		defer m.drop()
 		_, _, _ = conn.ReadMessage() // A member sends nothing, so this waits until it leaves.
 	}()
 	write := func(kind int, text string) error {
@@ -107,16 +117,19 @@ func (room *Room) joinWithGorilla(w http.ResponseWriter, r *http.Request) {
 		return conn.WriteMessage(kind, []byte(text))
 	}
 	send := func(text string) error { return write(gorilla.TextMessage, text) }
-	room.serve(ctx, send, func() error { return write(gorilla.PingMessage, "") })
+	m.serve(send, func() error { return write(gorilla.PingMessage, "") })
 }
 
 func (room *Room) joinWithCoder(w http.ResponseWriter, r *http.Request) {
+	m := room.join(r)
+	defer room.leave(m)
 	conn, err := coder.Accept(w, r, nil)
 	if err != nil {
 		return
 	}
 	defer func() { _ = conn.CloseNow() }()
 	ctx := conn.CloseRead(r.Context())
+	context.AfterFunc(ctx, m.drop)
 	inTime := func(write func(context.Context) error) error {
 		limited, cancel := context.WithTimeout(ctx, writeTimeout)
 		defer cancel()
@@ -125,5 +138,5 @@ func (room *Room) joinWithCoder(w http.ResponseWriter, r *http.Request) {
 	send := func(text string) error {
 		return inTime(func(ctx context.Context) error { return conn.Write(ctx, coder.MessageText, []byte(text)) })
 	}
-	room.serve(ctx, send, func() error { return inTime(conn.Ping) })
+	m.serve(send, func() error { return inTime(conn.Ping) })
 }
