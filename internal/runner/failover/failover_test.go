@@ -8,7 +8,6 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
-	"github.com/hmdsefi/faultline/history"
 )
 
 const ms = time.Millisecond
@@ -102,30 +101,6 @@ func TestNameHoldsTheRun(t *testing.T) {
 		if got := Parse(parsed.Sites); got == nil || !reflect.DeepEqual(*got, c.Run) {
 			t.Errorf("%s is read as %+v, want %+v", c.Run.Name(), got, c.Run)
 		}
-	}
-}
-
-func TestSlowestFunctionDecidesTheTakeover(t *testing.T) {
-	var now time.Duration
-	h := history.New(func() (time.Duration, uint64) { return now, uint64(now) })
-	record := func(function string, call, ret time.Duration, end func(*history.Op)) {
-		now = call
-		op := h.Invoke("client", function, nil)
-		now = ret
-		end(op)
-	}
-	succeed, timeOut := func(op *history.Op) { op.OK(nil) }, func(op *history.Op) { op.Unknown("timeout") }
-	record("put", 990*ms, 1005*ms, succeed) // it has begun before the fault
-	record("get", 1010*ms, 1020*ms, succeed)
-	record("put", 1030*ms, 2030*ms, timeOut)
-	record("put", 2400*ms, 2500*ms, succeed)
-	record("put", 2600*ms, 2700*ms, succeed)
-	record("delete", 4900*ms, 5100*ms, succeed) // it ends after the heal
-	if got, isStalled := (System{}).takeover(h, time.Second, 5*time.Second); got != 1500*ms || isStalled {
-		t.Errorf("the takeover takes %v, and is stalled: %v; want 1.5s", got, isStalled)
-	}
-	if got, isStalled := (System{}).takeover(h, time.Second, 2450*ms); !isStalled {
-		t.Errorf("the takeover takes %v, although only reads succeed", got)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/history"
+	"github.com/hmdsefi/faultline/internal/runner/takeover"
 )
 
 // System is what a run shows of the test that it belongs to.
@@ -19,19 +20,7 @@ type System struct {
 
 	// HasListedOperations says that one client sends a short list of operations, each once. Each is then a moment.
 	HasListedOperations bool
-	// Writes names the functions of the history of which any success shows a takeover. If it is empty, every function must succeed.
-	Writes []string `json:",omitempty"`
-}
-
-// functionOf returns the name under which the search watches an operation, or "" if it ignores the operation.
-func (s System) functionOf(op *history.Operation) string {
-	switch {
-	case len(s.Writes) == 0:
-		return op.Function
-	case slices.Contains(s.Writes, op.Function):
-		return s.Writes[0]
-	}
-	return ""
+	Writes              takeover.Writes `json:",omitempty"`
 }
 
 // Observation is what the search learns from one of its runs. Workers send it as JSON.
@@ -67,54 +56,9 @@ func Observe(r *Run, system System, h *history.History, faults []fault.Fault) *O
 		})
 	}
 	if first := r.Outages[0]; o.Fired && first.Trigger == "" {
-		o.Takeover, o.IsStalled = system.takeover(h, first.At, first.At+first.For)
+		o.Takeover, o.IsStalled = takeover.Measure(h.All(), takeover.Outage{Start: first.At, End: first.At + first.For}, system.Writes)
 	}
 	return o
-}
-
-// function is what the operations of one function show of an outage.
-type function struct {
-	name      string
-	hasWorked bool          // before the outage
-	calls     int           // during the outage
-	recovered time.Duration // when the first of those calls has succeeded; 0 if none has
-}
-
-// takeover returns how long it took, from the start of an outage, until each function had succeeded again. A read often
-// succeeds long before a write, so the slowest function decides.
-//
-// A function that never succeeds stalls the run, if it has worked before and clients have tried it more than once. A
-// rare call can fail for its own reasons, such as a transfer of the leadership to the victim.
-func (s System) takeover(h *history.History, start, end time.Duration) (slowest time.Duration, isStalled bool) {
-	var functions []function
-	for op := range h.All() {
-		name := s.functionOf(op)
-		if name == "" {
-			continue
-		}
-		i := slices.IndexFunc(functions, func(f function) bool { return f.name == name })
-		if i < 0 {
-			i, functions = len(functions), append(functions, function{name: name})
-		}
-		f, isOK := &functions[i], op.Status == history.OK
-		switch {
-		case op.Invoke.Time <= start:
-			f.hasWorked = f.hasWorked || isOK
-		case op.Invoke.Time < end:
-			f.calls++
-			if isOK && op.Return.Time < end && (f.recovered == 0 || op.Return.Time < f.recovered) {
-				f.recovered = op.Return.Time
-			}
-		}
-	}
-	for _, f := range functions {
-		if f.hasWorked && f.calls > 1 && f.recovered == 0 {
-			return 0, true
-		}
-		slowest = max(slowest, f.recovered-start)
-	}
-	// A client may wait for one response throughout the outage.
-	return slowest, slowest == 0 && slices.ContainsFunc(functions, func(f function) bool { return f.hasWorked })
 }
 
 // A system works for the fault phase divided by warmUpDivisor before its first fault, so that it has some state to lose.
@@ -128,7 +72,7 @@ func moments(h *history.History, system System) (picked []OperationTime) {
 	}
 	var successes []*history.Operation
 	for op := range h.All() {
-		isWatched := op.Status == history.OK && system.functionOf(op) != ""
+		isWatched := op.Status == history.OK && system.Writes.Group(op) != ""
 		if isWatched && op.Invoke.Time > system.Ready && op.Return.Time < (system.Ready+system.Quiet)/2 {
 			successes = append(successes, op)
 		}
@@ -139,7 +83,7 @@ func moments(h *history.History, system System) (picked []OperationTime) {
 	earliest := min(successes[0].Return.Time+(system.Quiet-system.Ready)/warmUpDivisor, successes[len(successes)-1].Invoke.Time)
 	var functions []string
 	for _, op := range successes {
-		if name := system.functionOf(op); op.Invoke.Time >= earliest && !slices.Contains(functions, name) {
+		if name := system.Writes.Group(op); op.Invoke.Time >= earliest && !slices.Contains(functions, name) {
 			functions = append(functions, name)
 			picked = append(picked, OperationTime{IdleAt: idleBefore(h, op, system.Ready), Call: op.Invoke.Time, Return: op.Return.Time})
 		}
