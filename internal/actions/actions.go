@@ -78,14 +78,17 @@ func WithoutCommands(text, bracket string) string {
 	return strings.ReplaceAll(commandStart().ReplaceAllString(text, `$1\::`), "##[", "##"+bracket)
 }
 
-// Defuse is [WithoutCommands] for the log of a test. Outside of a job it returns the text as it is.
-// All output that can have the words of a user or a program must pass through it.
+// Defuse returns a text for the log of a test, in which neither a terminal nor the runner of a job finds a command.
+// Line breaks and tabs stay. All output that can have the words of a user or a program must pass through it.
 func Defuse(text string) string {
+	text = betweenBreaks().ReplaceAllStringFunc(text, human.Visible)
 	if Current() == nil {
 		return text
 	}
 	return WithoutCommands(text, `\[`)
 }
+
+var betweenBreaks = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`[^\n\t]+`) })
 
 // Annotate writes the commands that mark the line of each finding. w is the job's output.
 func (j *Job) Annotate(w io.Writer, findings []Finding) {

@@ -8,8 +8,10 @@ import (
 )
 
 func TestDefuse(t *testing.T) {
-	const text, safe = "a::b ##[error]c\n\t::warning::d\r::stop-commands::e", "a::b ##\\[error]c\n\t\\::warning::d\r\\::stop-commands::e"
-	for value, want := range map[string]string{"true": safe, "": text} {
+	const text = "a::b ##[error]c\n\t::warning::d\r::stop-commands::e\x1b[2K"
+	const plain = "a::b ##[error]c\n\t::warning::d\\x0d::stop-commands::e\\x1b[2K"
+	const inJob = "a::b ##\\[error]c\n\t\\::warning::d\\x0d::stop-commands::e\\x1b[2K"
+	for value, want := range map[string]string{"true": inJob, "": plain} {
 		if t.Setenv("GITHUB_ACTIONS", value); Defuse(text) != want {
 			t.Errorf("with GITHUB_ACTIONS=%s: got %q, want %q", value, Defuse(text), want)
 		}
