@@ -1,10 +1,12 @@
 package simgo_test
 
 import (
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo/internal/testprogram"
 )
 
 // TestSpinning polls the clock with timers of a nanosecond. Time passes all the same, and
@@ -70,5 +72,22 @@ func TestWokenByAnotherProcess(t *testing.T) {
 	}, runFor(time.Minute)).mustPass(t)
 	if want := [2]time.Duration{time.Second, 3 * time.Second}; waited != want {
 		t.Errorf("the idle process has waited %v, want %v", waited, want)
+	}
+}
+
+func TestFiredTimersHaveTheirLines(t *testing.T) {
+	w := simulate(t, kernel.Config{}, func(w *world) {
+		w.rt.CountTimers()
+		w.AddNode("n1", w.rt.Main(func() { testprogram.Tickers(false) }))
+	}, runFor(time.Second))
+	w.mustPass(t)
+	var counts []int
+	for line, n := range w.rt.FiredTimers() {
+		if line.Function == "Tickers" {
+			counts = append(counts, n)
+		}
+	}
+	if slices.Sort(counts); len(counts) != 2 || counts[0] != 1 || counts[1] < 100 {
+		t.Errorf("the timers are %v, want one sleep and the ticks of 8 tickers", w.rt.FiredTimers())
 	}
 }

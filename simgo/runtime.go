@@ -125,12 +125,13 @@ type Runtime struct {
 	warnings       []Warning
 	recoveries     []Warning // of panics
 	memoryUse      memoryUse
-	newTimers      bool             // see UsedNewTimers
-	naps           uint64           // of busy goroutines
-	alive          int              // goroutines of programs
-	cCallers       map[uintptr]bool // Go functions that have called C code
-	cPackages      []string         // and their packages
-	sqliteRoutes   map[uint64]bool  // see isSQLiteRoute
+	firedTimers    map[timerSetter]int // nil without CountTimers
+	newTimers      bool                // see UsedNewTimers
+	naps           uint64              // of busy goroutines
+	alive          int                 // goroutines of programs
+	cCallers       map[uintptr]bool    // Go functions that have called C code
+	cPackages      []string            // and their packages
+	sqliteRoutes   map[uint64]bool     // see isSQLiteRoute
 	addedWork      time.Duration
 	keyWork        time.Duration
 	hashWork       time.Duration // of password hashes that cannot be memoized

@@ -86,6 +86,9 @@ func (p *Process) noteDueTimers(due int64) {
 		if !slices.Contains(log.setters, setter) {
 			log.setters = append(log.setters, setter)
 		}
+		if counts := p.runtime.firedTimers; counts != nil {
+			counts[setter]++
+		}
 		if isStalled {
 			log.addOvertaker(setter)
 		}

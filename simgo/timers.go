@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 	_ "unsafe" // for go:linkname
+
+	"github.com/hmdsefi/faultline/kernel"
 )
 
 // longTimers visits the pending timers of a process that were set to 100 ms or more.
@@ -53,4 +55,20 @@ func (p *Process) Timeouts() (left []time.Duration) {
 		})
 	}
 	return left
+}
+
+// CountTimers makes the run count its timers, for [Runtime.FiredTimers]. Call it before [Runtime.Run].
+func (r *Runtime) CountTimers() {
+	r.options.stacks, r.firedTimers = true, map[timerSetter]int{}
+}
+
+// FiredTimers returns how often the timers, tickers and sleeps of each line have fired.
+func (r *Runtime) FiredTimers() map[kernel.Frame]int {
+	counts := map[kernel.Frame]int{}
+	for setter, n := range r.firedTimers {
+		for _, line := range linesOf([]uintptr{setter.innermost, setter.users}, 1, UnderTest) {
+			counts[line] += n
+		}
+	}
+	return counts
 }

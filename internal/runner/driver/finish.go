@@ -19,7 +19,7 @@ func (s *Sweep) goesOnAfter(a *attempt) bool {
 		return s.Options.KeepGoing
 	}
 	allAreWrong := a.run.SetupErr != nil && (a.job.ofSites || a.run.IsFinal)
-	isFinding := a.run.IsRepeatable() || a.passed() // A pin passes, and fails by a run near it.
+	isFinding := a.run.IsRepeatable() || failure.IsTooBusy(a.run.Failure) || a.passed() // A pin passes, and fails by a run near it.
 	return s.Options.KeepGoing && !allAreWrong || s.policy.GoesOnAfterFindings && isFinding
 }
 
@@ -144,8 +144,8 @@ func (s *Sweep) reportRun(t *testing.T, a *attempt) {
 		s.postpone(t, a)
 		return
 	}
-	isFinding := (a.run.IsRepeatable() || failure.IsDataRace(a.run.Failure)) && !s.isTold(a)
-	if isFinding && a.job.resume == nil {
+	isFinding := a.run.IsRepeatable() || failure.IsDataRace(a.run.Failure) || failure.IsTooBusy(a.run.Failure)
+	if isFinding && !s.isTold(a) && a.job.resume == nil {
 		s.findings.addTold(a)
 	}
 	j, r, x := a.job, a.recipe, a.run

@@ -80,6 +80,9 @@ func OneLine(f *kernel.Failure) string {
 // IsHang reports whether a failure is an ordinary test that was given up, although its goroutines could go on.
 func IsHang(f *kernel.Failure) bool { return f.Kind == KindLimit && f.Facts != nil }
 
+// IsTooBusy reports whether a failure is a system that has reached its limit of events. f may be nil.
+func IsTooBusy(f *kernel.Failure) bool { return f != nil && f.Kind == KindLimit && !IsHang(f) }
+
 const maxSite = 160 // bytes of a site
 
 // Site distinguishes failures of the same check, independent of the seed: it is the function

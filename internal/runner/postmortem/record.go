@@ -17,6 +17,7 @@ func Record(rn Runner, r run.Config, x *run.Result) *run.Result {
 	if hung && x.Begun <= 1 && !x.InFinalCheck {
 		return x // it hangs before there is anything to record
 	}
+	nameBusiestLine(rn, r, x.Failure)
 	r = Recording(r)
 	switch {
 	case x.InFinalCheck, failure.IsDataRace(x.Failure):
@@ -49,6 +50,17 @@ func Record(rn Runner, r run.Config, x *run.Result) *run.Result {
 		Undetermined(rn, r, x)
 	}
 	return full
+}
+
+// nameBusiestLine repeats a run that has needed too many events, and adds to its failure which line has made most of them.
+func nameBusiestLine(rn Runner, r run.Config, f *kernel.Failure) {
+	if !failure.IsTooBusy(f) || rn.IsLate() {
+		return
+	}
+	r.Census, r.Level, r.Contents, r.Silent = true, kernel.LevelHash, false, true
+	if counted := rn.Execute(r).Failure; failure.Same(counted, f) {
+		f.Message = counted.Message
+	}
 }
 
 // Recording returns how to repeat a run with all that its report needs.

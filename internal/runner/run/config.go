@@ -24,6 +24,7 @@ type Config struct {
 	Reseed     kernel.Redraw   // when the run starts to draw from another seed
 	Contents   bool            // keep the contents of messages, for reports
 	Origins    *origin.Log     // records which code did what; may be nil
+	Census     bool            // count the events of each line, so that a run with too many names the busiest
 	FaultsOnly bool            // replay only the faults; the seed decides the rest
 	Scripted   []string        // IDs of faults in Replay that the test's script replaces, see [System.Scripted]
 	Goroutines bool            // fail if a callback or proc starts a goroutine

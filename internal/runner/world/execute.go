@@ -36,6 +36,7 @@ type execution struct {
 	activity atomic.Pointer[string] // what runs outside of events, for the watchdog
 
 	connections *connections.Watcher // nil unless the run looks for leaks
+	census      *census              // nil unless the recipe asks for it
 	next        run.Next             // event before which the run has stopped
 	goroutine   error                // a callback or proc has started one
 }

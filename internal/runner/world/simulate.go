@@ -21,6 +21,9 @@ func (e *execution) simulate() {
 		e.Sim.OnCall(func(kernel.Site) {}) // watched calls add their source lines to the trace
 		defer e.Programs.KeepStacks()
 	}
+	if r.Census {
+		e.Sim.OnCall(e.census.noteCall)
+	}
 	if !e.build() || e.Sim.Err() != nil || e.needsFirstStart() || e.needsRehearsal() || e.rehearsal.Mistake != nil {
 		return
 	}
@@ -170,6 +173,9 @@ func (e *execution) tooManyEvents(at kernel.Time) kernel.Failure {
 	most, test := e.recipe.Options.MaxEvents, e.Programs.Test
 	message := fmt.Sprintf("the run needed more than %d events for %v of its %v; "+
 		"look for messages or timers that multiply, or raise Options.MaxEvents", most, at, e.Plan.End)
+	if e.census != nil {
+		message += e.census.describe(e.Programs.Runtime, most)
+	}
 	if test == nil {
 		return kernel.Failure{Kind: failure.KindLimit, Check: failure.KindLimit, Message: message}
 	}

@@ -136,6 +136,10 @@ func (e *execution) kernelConfig() kernel.Config {
 	if r.IdleHooks {
 		cfg.Wrote, cfg.Planned = func() {}, func(kernel.Time) {}
 	}
+	if r.Census {
+		e.census = newCensus()
+		cfg.Planned = e.census.noteScheduled
+	}
 	if r.Origins != nil {
 		*r.Origins = origin.Log{}
 		cfg.Wrote, cfg.Planned = r.Origins.Wrote, r.Origins.Planned

@@ -34,7 +34,7 @@ func (rn *run) unanswered() []*entry {
 // request that also waits in the passing run, such as a long poll, is no news. A request whose connection has
 // ended is shown only if no request like it still waits.
 func (cp *comparison) addWaits() {
-	if f := cp.a.Report.Failure; f == nil || !mention.IsLate(f) {
+	if f := cp.a.Report.Failure; f == nil || !mention.IsLate(f) || cp.isCut() {
 		return
 	}
 	keyOf := func(e *entry) messageKey { return messageKey{route{e.Node, e.To}, e.shape()} }

@@ -307,7 +307,7 @@ func (rd *trafficReader) disturb(r *kernel.Record, e *entry, fault *entry) {
 // finishTraffic says which requests have no response, where replies stand, and which TCP segments can be steps.
 func (rd *trafficReader) finishTraffic() {
 	for _, e := range rd.pending {
-		if e.arrived && !e.Lost && e.response == nil {
+		if e.arrived && !e.Lost && e.response == nil && !rd.isCut() {
 			e.note(noResponse)
 		}
 	}

@@ -117,6 +117,12 @@ func (rn *run) end() artifact.Duration {
 	return rn.a.Report.Run.Time
 }
 
+// isCut reports whether the trace ends before the failure. It then says nothing about who waits at the end.
+func (rn *run) isCut() bool {
+	f := rn.a.Report.Failure
+	return f != nil && f.Kind == "limit" && rn.a.Report.Run.Events < f.Event
+}
+
 // insert adds an entry that has no record, after the entries of its time.
 func (rn *run) insert(e *entry) {
 	i, _ := slices.BinarySearchFunc(rn.entries, e.Time+1, func(e *entry, t artifact.Duration) int { return cmp.Compare(e.Time, t) })

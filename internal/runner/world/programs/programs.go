@@ -197,6 +197,9 @@ func (p *Set) Configure(c run.Config, maxDelay time.Duration) {
 	if c.StopClocks {
 		p.Runtime.StopClocksInStalls(c.Replay.Choices)
 	}
+	if c.Census {
+		p.Runtime.CountTimers()
+	}
 	if c.ListsVisits {
 		p.Runtime.AllowVisits()
 	}
