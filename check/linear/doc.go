@@ -14,8 +14,10 @@
 //
 // Each key gets a small share of the steps first, and the rest goes to those that are still
 // undecided, so a hard key does not hide another key's violation. Queues, logs and counters that
-// only grow are tried in an order that what clients saw suggests, before anything is searched. A register
-// with deletes or swaps is decided much sooner if each value is written only once. A
+// only grow are tried in an order that what clients saw suggests, before anything is searched.
+//
+// Write each value only once. A long search is then cut short by direct checks, which find the violations of queues
+// and logs, and most violations of a register with deletes or swaps. So it is for a counter that only grows by 1. A
 // counter that also decreases is searched: it can stay undecided if dozens of additions by many
 // clients have an unknown outcome.
 //

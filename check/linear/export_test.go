@@ -15,3 +15,14 @@ func RunPruned(m Model, ops iter.Seq[*history.Operation]) *Result {
 	}
 	return r
 }
+
+// Refute asks only the direct checks of a model. It returns what they have found, or "".
+func Refute(m Model, ops iter.Seq[*history.Operation]) string {
+	parts, _ := split(&m, ops)
+	for _, p := range parts {
+		if wrong := m.refute(p.items); wrong.why != "" {
+			return wrong.why
+		}
+	}
+	return ""
+}

@@ -43,9 +43,8 @@ type Model struct {
 
 	// propose, if not nil, returns an order of items that may explain them.
 	propose func(items []item) []int32
-	// refute, if not nil, returns when an operation returned that no order explains, and why;
-	// -1 if it knows of none. It is for what a search does not decide.
-	refute func(items []item) (at int32, why string)
+	// refute, if not nil, looks for an operation that no order explains. It is for what a search does not decide.
+	refute func(items []item) refutation
 	// partition, if not nil, says which operations are judged together, by their
 	// places.
 	partition func(items []item) [][]int32

@@ -27,7 +27,7 @@ func Register(call func(op *history.Operation) Call) Model {
 		}
 		return state, false
 	})
-	m.values = true
+	m.values, m.refute = true, refuteRegister
 	return m
 }
 
@@ -50,7 +50,7 @@ func Counter(call func(op *history.Operation) Call) Model {
 		}
 		return state, false
 	})
-	m.propose, m.refute = proposeCount, countOutOfBounds
+	m.propose, m.refute = orderCounter, refuteCounter
 	return m
 }
 
@@ -71,7 +71,7 @@ func Queue(call func(op *history.Operation) Call) Model {
 		return state, false
 	})
 	m.State = func(state any) string { return ids.text(state.(string)) }
-	m.propose = proposeFIFO
+	m.propose, m.refute = proposeFIFO, refuteQueue
 	return m
 }
 
@@ -141,7 +141,7 @@ func Log(call func(op *history.Operation) Call) Model {
 		return state, false
 	})
 	m.State = func(state any) string { return state.(*chain).String() }
-	m.propose = proposeLog
+	m.propose, m.refute = proposeLog, refuteLog
 	return m
 }
 

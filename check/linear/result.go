@@ -89,9 +89,9 @@ func (r *Result) resume(p *part, s *searcher) *searcher {
 	case gaveUp:
 		if s.m.refute != nil && !s.asked {
 			s.asked = true
-			if at, why := s.m.refute(s.items); at >= 0 {
-				r.stuck(Violated, s.items, at)
-				r.Why, r.alone = why+r.failedValue(p), true
+			if wrong := s.m.refute(s.items); wrong.why != "" {
+				r.stuck(Violated, s.items, wrong.at)
+				r.Why, r.alone = wrong.why+r.failedValue(p), true
 				return nil
 			}
 		}
