@@ -12,8 +12,9 @@ import (
 // Version is the version of schedule.json that this package reads and writes.
 const Version = 1
 
-// Revision is the [Schedule.Revision] with which runs of ordinary Go programs are recorded.
-const Revision = 6
+// Revision is the [Schedule.Revision] with which runs are recorded. It rises when a recorded schedule may lead to
+// another run than before.
+const Revision = 7
 
 // Schedule is everything random that happened in a run, beyond what its seed
 // says by default: the faults, and the choices that were not the default. A
@@ -33,9 +34,8 @@ type Schedule struct {
 	Duration time.Duration
 	// Quiet is when the quiet phase began; 0 means that there was none.
 	Quiet time.Duration
-	// Revision says by which rules ordinary Go programs are simulated, so that a schedule keeps its meaning when
-	// the rules change. docs/reference/upgrading.md lists the revisions. A schedule without a Duration was not
-	// recorded, and always gets the latest rules.
+	// Revision is the revision of the simulator that has recorded the schedule. It changes nothing in a run.
+	// See [Schedule.IsOlder].
 	Revision int
 	// Trial names the steps of a scenario that the run tests, such as two steps at once. A replay
 	// goes by this name after the body of a step has changed. It is empty for other runs.
@@ -50,6 +50,10 @@ type Schedule struct {
 	// Expect is the failure that the run ended with; nil when it passed.
 	Expect *Expect
 }
+
+// IsOlder reports whether an older simulator has recorded the schedule. Its replay may then miss a bug that is still
+// there. A schedule without a Duration was written by hand, and is never older.
+func (s *Schedule) IsOlder() bool { return s.Duration > 0 && s.Revision < Revision }
 
 // The choices that stand for something else than a fate: operations of clients
 // are work/<client>/op, how they draw work/<client>/plain, and what the whole

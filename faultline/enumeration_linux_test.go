@@ -27,7 +27,11 @@ func firstFailure(t *testing.T, search *simgo.Reduction, body func(*testing.T)) 
 	found := simgo.Alternatives{Reduction: search}
 	for !search.Complete() && !search.GaveUp() {
 		s := &fault.Schedule{Choices: []kernel.Choice{{Point: choice.InstantFiles, Value: 1}}}
-		if execute(run.Config{Replay: s, Alternatives: &found, Silent: true}, time.Time{}).Failure != nil {
+		x := execute(run.Config{Replay: s, Alternatives: &found, Silent: true}, time.Time{})
+		if x.SetupErr != nil {
+			t.Fatal(x.SetupErr)
+		}
+		if x.Failure != nil {
 			s.Choices = append(s.Choices, found.Implied...)
 			return replayTest(t, s, body).Schedule
 		}

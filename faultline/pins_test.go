@@ -74,6 +74,46 @@ func TestPinFailsOtherwise(t *testing.T) {
 	}
 }
 
+// An older pin runs by today's rules. It never passes in silence, and the pin command of its failure renews it.
+func TestOlderPin(t *testing.T) {
+	dir := pinIn(t, runScenario(t, "invariant-late", "FAULTLINE_SHRINK=off"), artifact.ScheduleFile)
+	folder := filepath.Join(dir, artifact.PinDir("TestScenario/#00"))
+	const older = "pin=it passes, but it was recorded by an older version of faultline"
+	if o := runScenarioArgs(t, "invariant-mended", nil, "SCENARIO_DIR="+dir); strings.Contains(o.text, older) {
+		t.Errorf("a new pin counts as older:\n%s", o.text)
+	}
+
+	s, err := pins.LoadSchedule(filepath.Join(folder, "it.json"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.Revision--
+	if err := os.WriteFile(filepath.Join(folder, "it.json"), s.Encode(), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	o := runScenarioArgs(t, "invariant-mended", nil, "SCENARIO_DIR="+dir)
+	if o.wants(t, older, `run the command after "pin:"`, "Similar schedules pass too"); o.failed {
+		t.Errorf("an older pin fails after the fix:\n%s", o.text)
+	}
+
+	o = runScenarioArgs(t, "invariant-late", nil, "SCENARIO_DIR="+dir)
+	o.wants(t, "/pin=it", `invariant "few messages" failed`)
+	o.pinLine(t, folder)
+	for _, name := range []string{artifact.ScheduleFile, artifact.MinimalFile} {
+		if renewed, err := pins.LoadSchedule(filepath.Join(o.dir(t), name)); err != nil || renewed.IsOlder() {
+			t.Errorf("%s of an older pin's failure is older too, or is unreadable: %v", name, err)
+		}
+	}
+}
+
+// The name of a guided run is still read, but it no longer says which faults the run has.
+func TestNameOfGuidedRun(t *testing.T) {
+	o := runScenario(t, "pass", "FAULTLINE_SEED=0x1@1.5s+0x2")
+	if o.wants(t, "its name is from an older version of faultline", "schedule.json"); o.failed {
+		t.Error(o.text)
+	}
+}
+
 // pinLine returns the schedule that the pin command of the output takes, and the file in the directory
 // pins that it writes. The command must have --force if and only if that file exists.
 func (o *outcome) pinLine(t *testing.T, pins string) (from, to string) {

@@ -74,26 +74,3 @@ func TestNoSearchStarvesACase(t *testing.T) {
 		t.Error("a case has starved")
 	})
 }
-
-func TestScheduleKeepsItsRevision(t *testing.T) {
-	needsPrograms(t)
-	ContinueSimulated(t)
-	needsHeads := func(t *testing.T) {
-		for range 100 {
-			if tossCoin() == "h" {
-				return
-			}
-		}
-		t.Error("a case has starved")
-	}
-	for revision, starves := range []bool{true, false} {
-		recorded := replayTest(t, &fault.Schedule{Duration: time.Hour, Revision: revision}, needsHeads)
-		pin, err := fault.ParseSchedule(recorded.Schedule.Encode(), "pin.json")
-		if err != nil {
-			t.Fatal(err)
-		}
-		if f := replayTest(t, pin, needsHeads).Failure; (f != nil) != starves {
-			t.Errorf("a pin of revision %d has the failure %v", revision, f)
-		}
-	}
-}

@@ -156,7 +156,7 @@ func (x *inode) keep(p []byte) []byte {
 func (d *disk) resize(x *inode, size int64) {
 	if size == x.data.size {
 		d.touch(x)
-		d.tellFile(Change{Kind: Modified, SameSize: true}, x)
+		d.tellFile(Change{Kind: Modified}, x)
 		return
 	}
 	x.own()

@@ -44,8 +44,6 @@ type Change struct {
 	Size  int64  // in bytes, after the change
 	Off   int64  // where Data was written
 	Data  []byte // the written bytes; they must not be kept
-
-	SameSize bool // it was truncated to the size that it had
 }
 
 // Observe sets the observer, until the node crashes or starts again.

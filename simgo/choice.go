@@ -130,26 +130,9 @@ func (r *Runtime) LimitStalls(limit time.Duration) {
 	r.options.drawSearch(r.options.seed)
 }
 
-// UseLegacyRules makes a replay follow the rules with which schedules of revision 0 were recorded. A select can pass
-// over a ready case 1,000 times, a file watcher wakes in a later event, and a panic in an HTTP handler fails no run.
-// Call it before [Runtime.Run].
-func (r *Runtime) UseLegacyRules() {
-	r.options.legacy = true
-	r.ShareCounters()
-}
-
-// ShareCounters makes a replay draw map orders and random numbers as schedules up to revision 3 were recorded.
-// Programs then share counters with the simulator, so an observer can change them. Call it before [Runtime.Run].
-func (r *Runtime) ShareCounters() { r.options.sharesCounters = true }
-
 // HasOwnCounters reports whether the running goroutine may use counters that belong to programs alone. It may not
-// within a call into the simulator, or after [Runtime.ShareCounters].
-func (p *Process) HasOwnCounters() bool {
-	return !door.inCallback() && !p.runtime.options.sharesCounters
-}
-
-// HasLegacyRules reports whether [Runtime.UseLegacyRules] was called for the run of a process.
-func (p *Process) HasLegacyRules() bool { return p.runtime.options.legacy }
+// within a call into the simulator.
+func (p *Process) HasOwnCounters() bool { return !door.inCallback() }
 
 // stallLimitOf returns the runtime's option for a limit on stalls.
 func stallLimitOf(limit time.Duration) int32 {

@@ -81,10 +81,6 @@ func (r *Runtime) answered(goroutine uint64, status int) {
 
 // failHandler fails the run and does not return, unless the panic is deliberate.
 func (r *Runtime) failHandler(p *Process, h handlerPanic, recovery string) {
-	if r.options.legacy { // an old pin must go on to its own failure
-		r.warnOfPanic(p, h.message, "an HTTP handler")
-		return
-	}
 	if r.isDeliberate(p, h.message) {
 		return
 	}

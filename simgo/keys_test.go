@@ -58,23 +58,12 @@ func typehash(typ, p unsafe.Pointer, seed uintptr) uintptr
 // TestKeys iterates over maps whose keys point into the binary. The order must not depend on the
 // build, so this is also what a test binary with the race detector or another Go release says.
 func TestKeys(t *testing.T) {
-	order := func(oldRules bool) string {
-		var told []string
-		simulate(t, kernel.Config{Seed: 1}, func(w *world) {
-			if oldRules {
-				w.rt.ShareCounters()
-			}
-			w.AddNode("n1", w.rt.Main(func() { testprogram.Keys(func(s string) { told = append(told, s) }) }))
-		}, runFor(time.Second)).mustPass(t)
-		return strings.Join(told, " ")
-	}
+	var told []string
+	simulate(t, kernel.Config{Seed: 1}, func(w *world) {
+		w.AddNode("n1", w.rt.Main(func() { testprogram.Keys(func(s string) { told = append(told, s) }) }))
+	}, runFor(time.Second)).mustPass(t)
 	const want = "torn late short deeper stale double early long deep lost count 0 1 4 8 11 2 3 5 6 7 9 10 deep late long stale deeper short lost double early torn"
-	if got := order(false); got != want {
+	if got := strings.Join(told, " "); got != want {
 		t.Errorf("the order is\n%s\nwant\n%s", got, want)
-	}
-	// Pins up to revision 3 rely on this order.
-	const wantOld = "torn stale early long deep deeper late double short lost 0 2 3 4 5 8 count 1 6 7 9 10 11 torn double deeper lost early short late long deep stale"
-	if got := order(true); got != wantOld {
-		t.Errorf("with shared counters the order is\n%s\nwant\n%s", got, wantOld)
 	}
 }

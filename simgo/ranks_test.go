@@ -11,22 +11,17 @@ import (
 )
 
 // TestMapsWithPointerKeys checks the contents of such maps against a slice, since the runtime stores their keys
-// in its own way. It does so outside of a simulation, and by the rules of new and of old schedules.
+// in its own way. It does so outside and inside of a simulation.
 func TestMapsWithPointerKeys(t *testing.T) {
 	fromOutside := map[any]int{}
 	changeAtRandom(t, fromOutside)
-	for _, oldRules := range []bool{false, true} {
-		simulate(t, kernel.Config{Seed: 1}, func(w *world) {
-			if oldRules {
-				w.rt.ShareCounters()
-			}
-			w.AddNode("n1", w.rt.Main(func() {
-				changeAtRandom(t, map[any]int{})
-				changeAtRandom(t, make(map[any]int, 2000))
-				changeAtRandom(t, fromOutside)
-			}))
-		}, runFor(time.Second)).mustPass(t)
-	}
+	simulate(t, kernel.Config{Seed: 1}, func(w *world) {
+		w.AddNode("n1", w.rt.Main(func() {
+			changeAtRandom(t, map[any]int{})
+			changeAtRandom(t, make(map[any]int, 2000))
+			changeAtRandom(t, fromOutside)
+		}))
+	}, runFor(time.Second)).mustPass(t)
 }
 
 // changeAtRandom lets a map grow and shrink. The map keeps the entries that it had before, until it is cleared.

@@ -110,11 +110,8 @@ type memoryUse struct {
 type runOptions struct {
 	seed   uint64
 	replay bool                // choices are given, not drawn
-	legacy bool                // selects need not be fair, see Runtime.UseLegacyRules
 	stacks bool                // choices are recorded with their stacks, which is slow
 	odds   [choiceKinds]uint32 // how often a choice is not the default, of 65,536
-
-	sharesCounters bool // programs share their counts with the simulator, see Runtime.ShareCounters
 
 	algorithm   uint8  // of random search
 	visitStalls uint32 // the odds of a stall at each visit; the stalls in odds are drawn once for a place
@@ -476,4 +473,4 @@ type who struct {
 	ordinal uint32  // in its process, from 1
 }
 
-const tableVersion uint64 = 0x795fb3d0bc37a225
+const tableVersion uint64 = 0x5e1376d4adb565e0

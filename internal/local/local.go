@@ -123,8 +123,6 @@ func (k Kind) At(address string) (Server, error) {
 
 // Host is what a run gives to its local servers.
 type Host struct {
-	IsLegacy bool // the run replays a schedule of revision 0
-
 	Order   *Order
 	Outside func(f func())                   // calls f outside the simulation, with real time and real sockets
 	Program func(main func()) kernel.Factory // makes a node's program, which initializes no package

@@ -90,7 +90,7 @@ func (h *handler) turn(signal syscall.Signal) server.Turn {
 	h.work += turnWork
 	t := server.Turn{Wall: h.world.Sim().Start().UnixNano(), Signal: int64(signal)}
 	if h.local != nil {
-		t.Pauses, t.Ticks = server.AfterInnerQueries, !h.local.IsLegacy
+		t.Pauses, t.Ticks = server.AfterInnerQueries, true
 	}
 	if h.node != nil { // else the node has not started yet
 		t.Wall, t.Monotonic = h.node.Now().UnixNano(), h.node.Monotonic()

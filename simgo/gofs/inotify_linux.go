@@ -73,9 +73,6 @@ func masks(kind simdisk.ChangeKind, isDir bool) (ofDir, ofFile uint32) {
 }
 
 func (n *inotify) changed(c simdisk.Change) {
-	if c.SameSize && n.process.of.Program().HasLegacyRules() { // old pins have no such event
-		return
-	}
 	ofDir, ofFile := masks(c.Kind, c.IsDir)
 	named := event{mask: ofDir, name: c.Name}
 	if c.Kind == simdisk.MovedFrom {
@@ -128,7 +125,7 @@ func (n *inotify) push(e event) {
 	}
 	n.queue = append(n.queue, e)
 	// The watcher can run before the next operation of the goroutine that has made the change.
-	if p := n.process.of.Program(); p == simgo.Current() && !p.HasLegacyRules() {
+	if n.process.of.Program() == simgo.Current() {
 		n.Notify(linux.In)
 		return
 	}

@@ -277,11 +277,7 @@ func (c call) readlink() (int, syscall.Errno) {
 
 func (c call) access() (int, syscall.Errno) {
 	const execute = 1
-	find := c.lookUp
-	if c.Program().HasLegacyRules() { // old pins do not count this call
-		find = c.existing
-	}
-	x, errno := find(c.Int(0), c.String(1), c.Name != "faccessat2" || c.Int(3)&atNoFollow == 0)
+	x, errno := c.lookUp(c.Int(0), c.String(1), c.Name != "faccessat2" || c.Int(3)&atNoFollow == 0)
 	if errno == 0 && c.Int(2)&execute != 0 && !x.info.IsDir() && x.info.Mode()&0o111 == 0 {
 		errno = syscall.EACCES
 	}

@@ -36,10 +36,10 @@ func (c call) announce(op, name string) *kernel.Call {
 }
 
 // lookUp finds a file for a stat, which takes no time. It announces the stat if the file is on the disk, or could
-// appear there. Old pins count only the stats that find their file.
+// appear there.
 func (c call) lookUp(dir int, name string, follow bool) (found, syscall.Errno) {
 	x, errno := c.existing(dir, name, follow)
-	couldAppear := errno == syscall.ENOENT && !c.Program().HasLegacyRules()
+	couldAppear := errno == syscall.ENOENT
 	if (errno == 0 || couldAppear) && x.fixed == nil && c.fs.sim.WatchesCalls() {
 		event := c.fs.sim.Event()
 		announced := c.announce(simdisk.Stat.String(), cmp.Or(x.at, name))

@@ -119,17 +119,15 @@ func TestFirstStartBesideFake(t *testing.T) {
 	faultline.ContinueSimulated(t)
 	for _, c := range []struct {
 		calls    string
-		revision int
 		isReused bool
 	}{
-		{"ALWAYS=", fault.Revision, true},
-		{"ALWAYS=GET", fault.Revision, true},
-		{"ALWAYS=POST", fault.Revision, false},
-		{"FIRST=GET", fault.Revision, false},
-		{"ALWAYS=", 1, false},
+		{"ALWAYS=", true},
+		{"ALWAYS=GET", true},
+		{"ALWAYS=POST", false},
+		{"FIRST=GET", false},
 	} {
 		answer := ""
-		schedule := &fault.Schedule{Seed: 1, Duration: time.Second, Revision: c.revision}
+		schedule := &fault.Schedule{Seed: 1, Duration: time.Second}
 		out, err := faultline.Replay(faultline.Options{}, schedule, func(w *faultline.World) {
 			w.NeverRestart(w.GoServer("fake", func(*faultline.Node) { panic(http.ListenAndServe(":80", nil)) }))
 			migrator(w, "a").Env(c.calls)
@@ -145,17 +143,15 @@ func TestFirstStartBesideFake(t *testing.T) {
 func TestCrashLoop(t *testing.T) {
 	faultline.ContinueSimulated(t)
 	for _, c := range []struct {
-		lease         time.Duration
-		revision      int
-		fails, isSlow bool
+		lease time.Duration
+		fails bool
 	}{
-		{time.Hour, fault.Revision, true, true},
-		{45 * time.Second, fault.Revision, false, true},
-		{time.Hour, 1, true, false},
+		{time.Hour, true},
+		{45 * time.Second, false},
 	} {
 		var server *faultline.Node
 		kill := fault.Fault{ID: "start-up#1", Kind: fault.Kill, At: time.Second, For: time.Second, Target: on("a")}
-		schedule := &fault.Schedule{Seed: 1, Duration: time.Second, Revision: c.revision, Faults: []fault.Fault{kill}}
+		schedule := &fault.Schedule{Seed: 1, Duration: time.Second, Faults: []fault.Fault{kill}}
 		out, err := faultline.Replay(faultline.Options{}, schedule, func(w *faultline.World) {
 			server = w.GoServer("a", func(n *faultline.Node) {
 				if n.Boot() > 1 && w.Sim().Now().Sub(0) < c.lease {
@@ -166,7 +162,7 @@ func TestCrashLoop(t *testing.T) {
 			})
 			w.Ready(faultline.Listens(80), server)
 		})
-		if err != nil || (out.Failure != nil) != c.fails || (server.Boot() <= 10) != c.isSlow {
+		if err != nil || (out.Failure != nil) != c.fails || server.Boot() > 10 {
 			t.Errorf("%+v: %d starts; %v, %v", c, server.Boot(), err, out.Failure)
 		}
 	}

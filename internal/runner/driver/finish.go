@@ -161,6 +161,9 @@ func (s *Sweep) reportRun(t *testing.T, a *attempt) {
 		t.Errorf("faultline: there is nothing to shrink: the run passes now; it was recorded with %s", j.resume.Key.Signature())
 	case j.pinned && j.replay != nil:
 		s.pinned(t, j, r, x)
+	case j.replay == nil && len(j.run.Branches) > 0 && s.replayedFailure(j) == nil:
+		s.say(t, "this run passes, but its name is from an older version of faultline, and means other faults today; replay or pin the schedule.json of its artifact")
+		s.pass(t, j, x)
 	case !s.Env.OwnSeeds():
 		s.passReplay(t, a)
 	default:

@@ -20,7 +20,7 @@ import (
 )
 
 // pinned reports a pin that passes: either the bug is fixed, or the code has changed so much that
-// the schedule no longer leads to the failure. If all entries of the pin applied as recorded, the
+// the schedule no longer leads to the failure. If the pin has not drifted, the
 // bug counts as fixed. Otherwise similar schedules are tried, and the pin fails if one of them
 // does. A fault at a call site can apply at the wrong call, so the calls near it are always tried.
 func (s *Sweep) pinned(t *testing.T, j job, r run.Config, x *run.Result) {
@@ -37,23 +37,40 @@ func (s *Sweep) pinned(t *testing.T, j job, r run.Config, x *run.Result) {
 		s.failNearby(t, j, x, near, tries)
 		return
 	}
-	if moved == "" {
-		s.pass(t, j, x)
-		return
-	}
-	text := "the pin passes, but " + moved + "; the code around it has changed. If the bug is not fixed, record a new pin"
+	var similar string
 	if tries > 0 {
-		text += fmt.Sprintf(". Similar schedules pass too (%s)", human.Plural(tries, "run"))
+		similar = fmt.Sprintf(". Similar schedules pass too (%s)", human.Plural(tries, "run"))
 	}
-	t.Log("faultline: " + text)
+	switch {
+	case r.Replay.IsOlder():
+		s.say(t, olderPinPasses(j)+similar)
+	case moved != "":
+		t.Log("faultline: the pin passes, but " + moved + "; the code around it has changed. If the bug is not fixed, record a new pin" + similar)
+	}
 	s.pass(t, j, x)
+}
+
+// isOlder is the drift of a schedule that an older simulator has recorded.
+const isOlder = "it was recorded by an older version of faultline"
+
+// olderPinPasses says that the pass of an older pin proves little, and how to renew the pin.
+func olderPinPasses(j job) string {
+	text := j.name + " passes, but " + isOlder + ", so it may miss its bug. "
+	if j.replay != nil && j.expect == nil {
+		return text + fmt.Sprintf(`It expects no failure, so check that it still does what you want, and set its "revision" to %d`, fault.Revision)
+	}
+	return text + `To record it again, revert the fix, run the test, and run the command after "pin:" in its report`
 }
 
 // failNearby fails a pin because of a similar schedule that fails.
 func (s *Sweep) failNearby(t *testing.T, j job, x *run.Result, near *attempt, tries int) {
 	t.Helper()
-	t.Logf("faultline: the pin no longer reproduces its failure: %s%s\n\tbut %s it fails (similar schedule %d): %s\n\tthe code around the bug has changed; record a new pin",
-		replayed(j.replay, x), replayProgress(j.replay, x), near.job.how, tries, actions.Defuse(failure.Headline(near.run.Failure)))
+	why := "the code around the bug has changed"
+	if j.replay.IsOlder() {
+		why = isOlder
+	}
+	t.Logf("faultline: the pin no longer reproduces its failure: %s%s\n\tbut %s it fails (similar schedule %d): %s\n\t%s; record a new pin",
+		replayed(j.replay, x), replayProgress(j.replay, x), near.job.how, tries, actions.Defuse(failure.Headline(near.run.Failure)), why)
 	s.failNear(t, near)
 }
 
@@ -67,10 +84,13 @@ func (s *Sweep) failNear(t *testing.T, near *attempt) {
 	s.fail(t, near.job, near.recipe, near.run)
 }
 
-// driftOf says how many entries of a pin did not apply as recorded. It returns "" if all did, at
-// the same virtual times. To see the times it runs the pin again with a full trace.
+// driftOf says why the run of a pin may not be the recorded run. It returns "" if today's simulator has recorded the
+// pin, and all entries applied at the same virtual times. To see the times it runs the pin again with a full trace.
 func (rn *runner) driftOf(t *testing.T, r run.Config, x *run.Result) string {
 	t.Helper()
+	if r.Replay.IsOlder() {
+		return isOlder
+	}
 	if missed := missed(r.Replay, x); len(missed) > 0 {
 		return fmt.Sprintf("%d of its %d entries did not apply", len(missed), wording.Count(r.Replay).Total())
 	}

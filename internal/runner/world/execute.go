@@ -15,7 +15,6 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/unit"
 	"github.com/hmdsefi/faultline/internal/runner/world/connections"
 	"github.com/hmdsefi/faultline/internal/runner/world/draws"
-	"github.com/hmdsefi/faultline/internal/runner/world/programs"
 	"github.com/hmdsefi/faultline/internal/runner/world/startup"
 	"github.com/hmdsefi/faultline/internal/runner/world/watchdog"
 	"github.com/hmdsefi/faultline/kernel"
@@ -45,9 +44,6 @@ type execution struct {
 // unless that is zero.
 func (r Recipe) Execute(deadline time.Time) *Result {
 	r.First, r.Rehearsal = cmp.Or(r.First, &startup.First{}), cmp.Or(r.Rehearsal, &Rehearsal{})
-	if rules := programs.OldRulesOf(r.Replay); rules != (programs.OldRules{}) && rules != r.oldRules {
-		r.First, r.oldRules = r.First.For(rules), rules
-	}
 	if s := protocol.CurrentSuite(); s != nil && s.Timeout == 0 && deadline.IsZero() && protocol.Debugging == nil {
 		deadline = time.Now().Add(unit.DefaultPatience) // faultline test gives each run what go test gives a package
 	}

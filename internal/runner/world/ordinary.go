@@ -38,9 +38,7 @@ func (w *World) AddTest(test unit.Test) {
 	p.Test = &test
 	m := w.Machines.Add(unit.Node, machines.Callback, test.Program(w.Sim, p.Runtime))
 	test.Machine = unit.Machine{Node: m.Node, Files: p.Files, Net: p.Net, Work: w.work}
-	if p.Revision() > 0 { // tests rely on reading a few kilobytes with one call
-		w.Machines.Streams.Host(unit.Node).WidenLoopback()
-	}
+	w.Machines.Streams.Host(unit.Node).WidenLoopback() // tests rely on reading a few kilobytes with one call
 }
 
 // work returns the work of the run so far.
@@ -62,7 +60,6 @@ func (w *World) AddLocalServers(servers []LocalServer) {
 		return
 	}
 	host := &local.Host{
-		IsLegacy: w.Programs.Revision() == 0,
 		Order:    local.NewOrder(w.Sim),
 		Outside:  w.Services.CallOutside,
 		Program:  w.Programs.Runtime.Fork,

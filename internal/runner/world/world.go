@@ -59,8 +59,7 @@ type Recipe struct {
 
 	isFirstStart   bool
 	isRehearsal    bool
-	oldRules       programs.OldRules // of the replayed schedule, or of the schedule whose first start this run is
-	failover       *failover.Run     // takes the place of Sites; nil for other runs
+	failover       *failover.Run // takes the place of Sites; nil for other runs
 	onFirstProgram func()
 }
 
@@ -179,7 +178,6 @@ func (e *execution) assemble(rt *simgo.Runtime, branches []kernel.Branch) {
 	e.Programs = programs.New(e.Machines, rt, programs.Config{
 		ExpectDeadlock: r.Replay != nil && r.Replay.Expect != nil && r.Replay.Expect.Kind == failure.KindDeadlock,
 		FailOnLeaks:    opt.FailOnLeaks,
-		Old:            r.oldRules,
 		Backoff:        e.Backoff,
 		StepLimit:      opt.Timeout / 2, // before the run would be abandoned
 		OnAssertion:    func(line []byte) { e.Checks.NoteAssertion(line) },

@@ -47,7 +47,7 @@ func New(m *model.Model, s *system.System) *Client {
 func (c *Client) Begin(history *faultline.Client) {
 	c.history = history
 	time.Sleep(system.Moment) // a server without a probe starts meanwhile
-	if wait := c.Model.Election.Wait; wait > 0 && c.System.KnowsElections() {
+	if wait := c.Model.Election.Wait; wait > 0 {
 		time.Sleep(wait)
 	}
 	c.System.Begin()
@@ -83,9 +83,7 @@ func (c *Client) SendFrom(s script.Session, step, replica int) *script.Answer {
 	if got.Outcome != judge.SignedOut && c.Model.IsSignedOut(got) {
 		got.Class, got.Problem = script.SignedOut, script.StatusText(got.Status)
 	}
-	if c.System.Revision() >= model.StrictRevision {
-		got.Demand(c.Model.Steps[step].Marks)
-	}
+	got.Demand(c.Model.Steps[step].Marks)
 	got.Keep(c.Steps[step].Saves)
 	got.IsAsListed = c.Model.Spec.Steps[step].EndsAsListed(&got.Answer)
 	c.Router.isServing = c.Router.isServing || !c.Steps[step].Prepares && c.Steps[step].Stream == nil

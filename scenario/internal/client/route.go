@@ -50,9 +50,6 @@ func (c *Client) Call(a *script.Action, s script.Session, replica int) *script.A
 	replica = max(replica, a.Replica)
 	do := c.interruptible(c.performerOf(a))
 	callReplica := func(index int) *script.Answer { return c.callWith(do, a, s, index) }
-	if !c.System.KnowsElections() {
-		return callReplica(replica)
-	}
 	if replica == 0 && a.API != nil && !c.isRead(a) {
 		replica = c.Router.First
 	}

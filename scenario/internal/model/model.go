@@ -235,7 +235,3 @@ type SharedWork map[string]time.Duration
 
 // LearningKey names the work of the runs that learn the model.
 const LearningKey = "model"
-
-// StrictRevision is the first revision of schedules in which real time orders a race, a caller can leave a race, and a body
-// can mark a failure. The pins of earlier revisions name the failures that their runs have without those rules.
-const StrictRevision = 4

@@ -1,10 +1,7 @@
 package play
 
 import (
-	"cmp"
-
 	"github.com/hmdsefi/faultline/scenario/internal/client"
-	"github.com/hmdsefi/faultline/scenario/internal/model"
 	"github.com/hmdsefi/faultline/scenario/internal/system"
 	"github.com/hmdsefi/faultline/scenario/internal/trial"
 )
@@ -17,9 +14,6 @@ func SendInOrder(p *Player, _ trial.Attempt) {
 	p.sendUntilHit()
 	awaitEndOfFaults(p.Client)
 	p.Report(p.Model.Failure)
-	if p.System.Revision() < model.StrictRevision { // Such a failure has stood for all runs.
-		p.Report(cmp.Or(p.Model.FailedOnce...))
-	}
 }
 
 func (p *Player) sendUntilHit() {

@@ -6,7 +6,6 @@ import (
 
 	"github.com/hmdsefi/faultline/scenario/internal/client"
 	"github.com/hmdsefi/faultline/scenario/internal/judge"
-	"github.com/hmdsefi/faultline/scenario/internal/model"
 	"github.com/hmdsefi/faultline/scenario/internal/system"
 	"github.com/hmdsefi/faultline/scenario/internal/trial"
 )
@@ -54,7 +53,7 @@ func Race(p *Player, a trial.Attempt) {
 // hasCompleteLeader reports whether the leader of a race is complete if it has its response. Call it right before the
 // other side begins. A subscriber can always get the event of an earlier step, so it never has a leader.
 func (p *Player) hasCompleteLeader(a trial.Attempt) bool {
-	if !a.IsPair() || a.IsDouble() || a.AtOnce || p.SubscriberOf(a.Sides[1-a.Leader]) != nil || p.System.Revision() < model.StrictRevision {
+	if !a.IsPair() || a.IsDouble() || a.AtOnce || p.SubscriberOf(a.Sides[1-a.Leader]) != nil {
 		return false
 	}
 	leader, follower := a.Sides[a.Leader], a.Sides[1-a.Leader]

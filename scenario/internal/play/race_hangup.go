@@ -6,7 +6,6 @@ import (
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/scenario/internal/client"
 	"github.com/hmdsefi/faultline/scenario/internal/judge"
-	"github.com/hmdsefi/faultline/scenario/internal/model"
 	"github.com/hmdsefi/faultline/scenario/internal/system"
 	"github.com/hmdsefi/faultline/scenario/internal/trial"
 )
@@ -21,7 +20,7 @@ func (p *Player) mayHangUp(a trial.Attempt) bool {
 			return false
 		}
 	}
-	return !a.AtOnce && !a.IsLong && len(p.Model.Rules.Only(fault.HangUp)) > 0 && p.System.Revision() >= model.StrictRevision
+	return !a.AtOnce && !a.IsLong && len(p.Model.Rules.Only(fault.HangUp)) > 0
 }
 
 // overdueAfter returns how long after its start the rival of a held request is known to wait. The hold lasts longer.

@@ -54,16 +54,11 @@ func (p *Player) tellLossFromCache(state *judge.Op) {
 	}
 }
 
-// lateRestart is the first revision of schedules in which the process that has met a fault goes on.
-// The pins of earlier revisions may need a restart right after their fault.
-const lateRestart = 3
-
 // letRecover gives more work to the processes that have met a fault. A restart would repair what
 // the fault has left in their memory, so it comes early only if there is no such process.
 func (p *Player) letRecover() {
 	s := p.System
 	isRace, hasFault := len(p.racers) > 0, s.HasFault()
-	p.restartsFirst = p.restartsFirst || s.Revision() < lateRestart
 	if !isRace {
 		if !hasFault || p.restartsFirst {
 			p.restart()

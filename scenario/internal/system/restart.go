@@ -7,15 +7,8 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 )
 
-// electionRevision is the first revision of schedules in which the client looks for a leader, and in which replicas
-// restart one at a time.
-const electionRevision = 5
-
-// KnowsElections reports whether the run has that revision.
-func (s *System) KnowsElections() bool { return s.Revision() >= electionRevision }
-
 // RestartsInTurn reports whether [System.Restart] takes one replica at a time.
-func (s *System) RestartsInTurn() bool { return len(s.Replicas) > 0 && s.KnowsElections() }
+func (s *System) RestartsInTurn() bool { return len(s.Replicas) > 0 }
 
 // Restart stops and starts the servers that the test's faults may restart. It reports whether there are any.
 //
@@ -45,9 +38,7 @@ func (s *System) Restart() bool {
 func (s *System) turns() int {
 	most := 1
 	for _, set := range s.Replicas {
-		if s.RestartsInTurn() {
-			most = max(most, len(set))
-		}
+		most = max(most, len(set))
 	}
 	return most
 }
@@ -55,7 +46,7 @@ func (s *System) turns() int {
 // turnOf returns the turn in which a server restarts. The turns count down to 0.
 func (s *System) turnOf(server string) int {
 	for _, set := range s.Replicas {
-		if i := slices.Index(set, server); i >= 0 && s.RestartsInTurn() {
+		if i := slices.Index(set, server); i >= 0 {
 			return i
 		}
 	}

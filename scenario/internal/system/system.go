@@ -152,9 +152,6 @@ func (s *System) HasSurvivor() (has bool) {
 	return has
 }
 
-// Revision returns the fault.Schedule.Revision of the run.
-func (s *System) Revision() int { return s.Programs.Revision() }
-
 // HasFault reports whether a fault has had an effect, apart from the hold of a race.
 func (s *System) HasFault() bool {
 	return s.HasSignaled || s.HasLeftRace || s.HasFired(func(f fault.Fault, _ fault.Area) bool { return !s.isOverlap(f) })

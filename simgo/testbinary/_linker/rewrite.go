@@ -36,7 +36,7 @@ var (
 		"runtime.walltime":  "runtime.simWalltime",
 		"time.now":          "runtime.simTimeNow",
 
-		"runtime.rand":        "runtime.simRuntimeRand",
+		"runtime.rand":        "runtime.simRand",
 		"runtime.randn":       "runtime.simRandn",
 		"runtime.cheaprand":   "runtime.simCheaprand",
 		"runtime.cheaprand64": "runtime.simCheaprand64",

@@ -4,13 +4,11 @@ package plan
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strconv"
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
-	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/failover"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/world/machines"
@@ -166,7 +164,6 @@ func (p *Plan) Arm() error {
 		faults, p.intensities, err = p.draw(p.sim.Stream("plan"))
 		if err == nil {
 			faults = p.addLongOutage(faults)
-			faults, err = p.drawBranches(faults)
 		}
 	case p.Reseed.Salt != 0:
 		faults, script, err = p.drawAnew()
@@ -230,26 +227,6 @@ func (p *Plan) drawAnew() (drawn, script []fault.Fault, err error) {
 		}
 	}
 	return drawn, script, err
-}
-
-// drawBranches replans the faults after each branch of the run, with the seed of that branch. Pins of
-// guided runs have branches.
-func (p *Plan) drawBranches(faults []fault.Fault) ([]fault.Fault, error) {
-	for _, b := range p.Branches {
-		seed, at := env.FormatSeed(b.Seed), b.At.Sub(0)
-		planned, _, err := p.draw(p.sim.Stream("plan").Derive(seed))
-		if err != nil {
-			return nil, fmt.Errorf("from %v on: %w", at, err)
-		}
-		faults = slices.DeleteFunc(faults, func(f fault.Fault) bool { return f.At >= at })
-		for _, f := range planned {
-			if f.At >= at {
-				f.ID = seed + "/" + f.ID
-				faults = append(faults, f)
-			}
-		}
-	}
-	return faults, nil
 }
 
 // graceful returns a script whose upgrades stop ordinary Go programs with SIGTERM. Schedules say

@@ -27,7 +27,7 @@ func (p *Plan) Schedule(choices []kernel.Choice) *fault.Schedule {
 		Branches: p.Branches,
 		Duration: p.End,
 		Quiet:    p.Quiet,
-		Revision: p.programs.Revision(),
+		Revision: fault.Revision,
 		Shrunk:   p.Replay != nil && p.Replay.Shrunk,
 		Faults:   p.injector.Faults(),
 		Choices:  choices,

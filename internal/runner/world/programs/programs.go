@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/runner/logs"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/unit"
@@ -24,7 +23,6 @@ import (
 type Config struct {
 	ExpectDeadlock bool // the replayed schedule ends in a deadlock
 	FailOnLeaks    bool
-	Old            OldRules
 	Backoff        *supervisor.Backoff
 	StepLimit      time.Duration     // real time in which a goroutine must reach its next step
 	OnAssertion    func(line []byte) // gets what programs write through the Antithesis SDK
@@ -44,7 +42,6 @@ type Set struct {
 	machines *machines.Set
 	failStop func(n *kernel.Node, message string) bool // nil: every panic fails the run
 	refused  bool                                      // a setup error already says why there is no runtime
-	revision int                                       // see fault.Schedule.Revision
 
 	nextOffset time.Duration // of the next server's wall clock
 
@@ -62,7 +59,7 @@ type Set struct {
 // the caller has then reported why.
 func New(m *machines.Set, rt *simgo.Runtime, cfg Config) *Set {
 	refused := rt == nil && simgo.Available()
-	return &Set{Runtime: rt, cfg: cfg, sim: m.Sim, machines: m, refused: refused, revision: fault.Revision}
+	return &Set{Runtime: rt, cfg: cfg, sim: m.Sim, machines: m, refused: refused}
 }
 
 // Any reports whether the run has ordinary Go programs.
@@ -88,9 +85,7 @@ func (p *Set) Enable() bool {
 	}
 	p.installSystemCalls()
 	p.Runtime.Supervise = func(n *kernel.Node) func() bool { return supervisor.AfterExit(n, p.machines.Injector) }
-	if p.revision >= supervisor.BackoffRevision {
-		p.Runtime.BackOff = p.cfg.Backoff.AfterExit
-	}
+	p.Runtime.BackOff = p.cfg.Backoff.AfterExit
 	p.Runtime.FailStop = p.failStop
 	p.Runtime.JudgesHandlers = p.judgesHandlers
 	p.Runtime.MustFinish = func(n *kernel.Node) bool { return p.machines.Of(n).Kind == machines.GoClient }
@@ -146,10 +141,8 @@ func (p *Set) Main(main func(*kernel.Node)) kernel.Factory {
 // The wall clock of each server is a nanosecond ahead of the previous server's clock. Real machines never start at
 // the same instant, and many replicas rely on that: they seed their election timeouts from the clock.
 func (p *Set) AddServer(m *machines.Machine) {
-	if !p.cfg.Old.EqualClocks {
-		m.SetClockOffset(p.nextOffset)
-		p.nextOffset += time.Nanosecond
-	}
+	m.SetClockOffset(p.nextOffset)
+	p.nextOffset += time.Nanosecond
 	p.servers = append(p.servers, m.Name())
 }
 
@@ -183,15 +176,6 @@ func (p *Set) Configure(c run.Config, maxDelay time.Duration) {
 	if p.Runtime == nil {
 		return
 	}
-	if c.Replay != nil && c.Replay.Duration > 0 {
-		p.revision = c.Replay.Revision
-	}
-	if p.revision == 0 {
-		p.Runtime.UseLegacyRules()
-	}
-	if p.cfg.Old.SharesCounters {
-		p.Runtime.ShareCounters()
-	}
 	p.Runtime.Silent = c.Silent
 	p.Runtime.LimitStalls(maxDelay)
 	if c.StopClocks {
@@ -214,14 +198,6 @@ func (p *Set) Configure(c run.Config, maxDelay time.Duration) {
 		}
 		return p.Logs.Write(n, stream, b)
 	}
-}
-
-// Revision returns the [fault.Schedule.Revision] of the run.
-func (p *Set) Revision() int {
-	if !p.Any() {
-		return 0
-	}
-	return p.revision
 }
 
 // Refusal returns the error of a callback that has tried to use the real network, or nil.

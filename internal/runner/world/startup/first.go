@@ -10,7 +10,6 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/world/image"
 	"github.com/hmdsefi/faultline/internal/runner/world/machines"
-	"github.com/hmdsefi/faultline/internal/runner/world/programs"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -24,21 +23,6 @@ type First struct {
 	services map[string]any         // see Service.Save
 	traffic  *traffic
 	whyNot   string // why seeds cannot begin from the disks
-	since    int    // schedules of an earlier revision begin with empty disks, as when they were recorded
-
-	old map[programs.OldRules]*First // see For
-}
-
-// For returns the first start for schedules with old rules. Programs draw other random numbers under such rules, and may
-// keep those numbers on their disks.
-func (f *First) For(rules programs.OldRules) *First {
-	if f.old == nil {
-		f.old = map[programs.OldRules]*First{}
-	}
-	if f.old[rules] == nil {
-		f.old[rules] = new(First)
-	}
-	return f.old[rules]
 }
 
 // FirstSeed is the seed of the first start.
@@ -65,9 +49,6 @@ func (f *First) problem() string {
 		env.Prefix, env.FormatSeed(FirstSeed), f.failure.Check, f.failure.Message)
 }
 
-// wideReuse is the first revision of schedules that reuses a start beside stand-ins, and in scenarios with faults.
-const wideReuse = 2
-
 // Save keeps what the first start has left, if seeds can begin from it.
 func (s *Phase) Save() {
 	first := s.First
@@ -79,12 +60,7 @@ func (s *Phase) Save() {
 		case !isSaved && (s.traffic.mayHaveChanged[m.Name()] || !s.hasCommand()):
 			first.Discard("the start may change the state of " + m.Name() + ", which cannot be saved")
 			return
-		case !isSaved:
-			first.since = wideReuse
 		}
-	}
-	if slices.ContainsFunc(s.Machines.All(), func(m *machines.Machine) bool { return m != nil && m.IsKeptUp }) {
-		first.since = wideReuse
 	}
 	first.disks, first.services, first.traffic = map[string]image.Files{}, map[string]any{}, s.traffic
 	for _, m := range s.started() {
@@ -109,10 +85,6 @@ func (s *Phase) Confirm() {
 			s.First.Discard("a second start sends other requests to " + m.Name() + ", which cannot be saved")
 			return
 		}
-	}
-	// Earlier revisions did not reuse a start whose faults could not be planned, as in a scenario's reference run.
-	if s.Plan.Arm() != nil {
-		s.First.since = wideReuse
 	}
 }
 
@@ -162,7 +134,7 @@ func (s *Phase) chooseCold() bool {
 
 // reuses reports whether the run begins from what the first start has left.
 func (s *Phase) reuses() bool {
-	return s.First.IsSaved() && s.Programs.Revision() >= s.First.since && !s.chooseCold()
+	return s.First.IsSaved() && !s.chooseCold()
 }
 
 // Saved returns the data from which a service begins in this run, or nil.

@@ -9,8 +9,6 @@ import (
 )
 
 const (
-	// BackoffRevision is the first revision of schedules whose crash loops slow down.
-	BackoffRevision = 2
 	// MaxDelay is the longest time between two starts in a crash loop.
 	MaxDelay = 5 * time.Minute
 

@@ -56,7 +56,6 @@ type simBubble struct {
 	stallLimit                     int32
 	library                        uint8
 	countsLibrary, guided, exits   bool
-	legacy, sharesCounters         bool
 
 	naps       uint64 // see sim_busy.go
 	keyCost    int64  // see sim_memo.go
@@ -94,7 +93,6 @@ func simStart(bubble *synctestBubble, root *g) {
 	lockInit(&b.mu, lockRankSynctest)
 	b.draw(o)
 	b.clocks, b.guided = o.clocks, o.guide != nil
-	b.legacy, b.sharesCounters = o.legacy, o.sharesCounters
 	simRecorded.begin(o.guide)
 	simAccounts.clear()
 	b.mapSeed = uintptr(simMix(b.seed, simSeedOfMaps))
@@ -145,7 +143,7 @@ func simDeterministic() bool { return simOn(getg().bubble) }
 //go:nosplit
 func simIsObserver() bool {
 	gp := getg()
-	return simOn(gp.bubble) && (gp.sim.process == 0 || gp.sim.inSimulator != 0) && !gp.bubble.sim.sharesCounters
+	return simOn(gp.bubble) && (gp.sim.process == 0 || gp.sim.inSimulator != 0)
 }
 
 // simulated reports whether the calling goroutine belongs to a simulated process.

@@ -137,7 +137,7 @@ const (
 //
 //go:nosplit
 func (gp *g) simSide() int {
-	if gp.sim.inSimulator != 0 && !gp.bubble.sim.sharesCounters {
+	if gp.sim.inSimulator != 0 {
 		return simSideOfSimulator
 	}
 	return simSideOfProgram

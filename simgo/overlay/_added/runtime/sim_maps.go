@@ -32,19 +32,15 @@ func simMapSeed() uintptr {
 // map that a test makes before its runs would depend on the earlier tests. Only initializers keep their seeds,
 // which are the same in every real process.
 //
-// numbered says that the map hashes objects by their numbers, as old schedules expect.
-//
 //go:linkname simBeginMap
-func simBeginMap(seed uintptr) (newSeed uintptr, numbered bool) {
+func simBeginMap(seed uintptr) uintptr {
 	switch b := getg().bubble; {
-	case simOn(b) && b.sim.sharesCounters:
-		return seed, true
 	case simOn(b):
-		return b.sim.mapSeed, false
+		return b.sim.mapSeed
 	case simVars.initializing:
-		return seed, false
+		return seed
 	}
-	return uintptr(simMix(0, simSeedOfMaps)), false
+	return uintptr(simMix(0, simSeedOfMaps))
 }
 
 // simLoopOffsets returns where a loop over a map with this many entries begins.
@@ -58,8 +54,8 @@ func simLoopOffsets(entries uint64) (entry, directory uint64) {
 	if !simOn(gp.bubble) {
 		return rand(), rand()
 	}
-	if b := &gp.bubble.sim; !b.sharesCounters && (entries < 2 || !gp.simCanYield() || !simProgramLoops()) {
-		entry = simMix(simMix(b.seed+simSeedOfLoops, gp.sim.id), simSpan(gp))
+	if entries < 2 || !gp.simCanYield() || !simProgramLoops() {
+		entry = simMix(simMix(gp.bubble.sim.seed+simSeedOfLoops, gp.sim.id), simSpan(gp))
 		return entry, simMix(entry, 1)
 	}
 	return simDraw(gp, simDrawsOfProgram), simDraw(gp, simDrawsOfProgram)
@@ -114,7 +110,7 @@ func (w *simHasher) identify(t *_type, key unsafe.Pointer, seed uintptr) (hash u
 	case !w.metPointer:
 		return hash, false
 	case w.metNaN:
-		return uintptr(simRuntimeRand()), false
+		return uintptr(simRand()), false
 	}
 	return hash ^ uintptr(w.types), true
 }

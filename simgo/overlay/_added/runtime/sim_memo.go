@@ -16,8 +16,6 @@ var simMemos map[any]*simMemo
 type simMemo struct {
 	result any
 	run    uint64
-
-	fitsSharedCounters bool // a run with shared counters has computed it, and has numbered no object for it
 }
 
 // simMemoRun is the number of the current run, and how many results that run has used.
@@ -51,13 +49,9 @@ func simMemoize(key any, compute func() any) any {
 	if simMemoRun.used >= simMostMemos {
 		return compute()
 	}
-	b, memo := &getg().bubble.sim, simMemos[key]
-	if memo == nil || b.sharesCounters && !memo.fitsSharedCounters {
-		numbered := b.objects
-		memo = &simMemo{result: compute(), fitsSharedCounters: b.sharesCounters}
-		if b.objects != numbered { // with shared counters, its maps have changed the order of later maps
-			return memo.result
-		}
+	memo := simMemos[key]
+	if memo == nil {
+		memo = &simMemo{result: compute()}
 		memo.store(key)
 	}
 	return memo.use()

@@ -22,7 +22,7 @@ const simSeedMark = 0x9d2c
 //go:linkname simOwnSeed
 func simOwnSeed(random uint64) uint64 {
 	gp := getg()
-	if !simOn(gp.bubble) || gp.bubble.sim.sharesCounters {
+	if !simOn(gp.bubble) {
 		return random
 	}
 	return random>>32<<32 | simSeedMark<<16 | uint64(gp.simWorksFor()%(simOwnerOfSerials-1)+1)
@@ -125,7 +125,7 @@ func simNextNumber(owner uint16) uint64 {
 	gp, counts, caller := getg(), &simObjectsOutside, uint32(0)
 	if simOn(gp.bubble) {
 		counts = &gp.bubble.sim.objects
-		if p := gp.bubble.simProcess(gp.simWorksFor()); p != nil && !gp.bubble.sim.sharesCounters {
+		if p := gp.bubble.simProcess(gp.simWorksFor()); p != nil {
 			counts, caller = &p.objects, gp.sim.process
 		}
 	}

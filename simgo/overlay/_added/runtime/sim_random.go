@@ -2,7 +2,9 @@ package runtime
 
 import _ "unsafe" // for linkname
 
-// simRand returns a random number for the program.
+// simRand returns a random number for the program. It replaces rand wherever a program can see the result: in the
+// hash of a NaN, and in a call by go:linkname, which package testbinary redirects to here. How often the runtime has
+// drawn for itself depends on the caches of the standard library.
 //
 //go:linkname simRand
 //go:nosplit
@@ -17,27 +19,10 @@ func simRand() uint64 {
 	return simDraw(gp, simDrawsOfProgram)
 }
 
-// simRuntimeRand is rand for results that a program can see: the hash of a NaN, and a call by go:linkname, which
-// package testbinary redirects to here. How often the runtime has drawn for itself depends on the caches of the
-// standard library.
-//
-//go:linkname simRuntimeRand
-func simRuntimeRand() uint64 {
-	if simSharesCounters() {
-		return rand()
-	}
-	return simRand()
-}
-
 // Package testbinary redirects the runtime's other generators to these functions. Their state belongs to a thread.
 
 //go:linkname simCheaprand
-func simCheaprand() uint32 {
-	if simSharesCounters() {
-		return cheaprand()
-	}
-	return uint32(simRand())
-}
+func simCheaprand() uint32 { return uint32(simRand()) }
 
 //go:linkname simCheaprand64
 func simCheaprand64() int64 { return int64(simCheaprand())<<31 ^ int64(simCheaprand()) }
@@ -46,13 +31,7 @@ func simCheaprand64() int64 { return int64(simCheaprand())<<31 ^ int64(simCheapr
 func simCheaprandn(n uint32) uint32 { return uint32(uint64(simCheaprand()) * uint64(n) >> 32) }
 
 //go:linkname simRandn
-func simRandn(n uint32) uint32 { return uint32(uint64(uint32(simRuntimeRand())) * uint64(n) >> 32) }
-
-// simSharesCounters reports whether the caller is in the replay of an old schedule.
-func simSharesCounters() bool {
-	bubble := getg().bubble
-	return simOn(bubble) && bubble.sim.sharesCounters
-}
+func simRandn(n uint32) uint32 { return uint32(uint64(uint32(simRand())) * uint64(n) >> 32) }
 
 // simDraw returns the next number of a sequence of a goroutine.
 //

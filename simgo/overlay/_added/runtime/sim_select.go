@@ -14,7 +14,7 @@ func simSelectRandn(n uint32) uint32 {
 
 // simRotateAfter is after how many selects of a goroutine, in one span of virtual time, the
 // default becomes the next case. A loop may go on until its select takes a certain case. This ends such
-// loops where sim_fair.go does not apply: among twins, in the simulator, and in legacy replays.
+// loops where sim_fair.go does not apply: among twins, and in the simulator.
 const simRotateAfter = 1000
 
 // simOrderSelect puts the ready case that is chosen first in the order in which a
@@ -34,7 +34,7 @@ func simOrderSelect(gp *g, pc uintptr, scases []scase, pollorder []uint16, nsend
 	}
 	s := simSelect{scases, pollorder, nsends}
 	var v uint32
-	if gp.bubble.sim.legacy || gp.simWorksFor() == 0 {
+	if gp.simWorksFor() == 0 {
 		v = simChooseCase(gp, simChooseSelect, ready)
 	} else {
 		v = simChooseFairly(gp, pc, s, ready)

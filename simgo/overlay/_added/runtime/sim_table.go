@@ -111,11 +111,8 @@ type simMemoryUse struct {
 type simRunOptions struct {
 	seed   uint64
 	replay bool                   // choices are given, not drawn
-	legacy bool                   // selects need not be fair, see Runtime.UseLegacyRules
 	stacks bool                   // choices are recorded with their stacks, which is slow
 	odds   [simChoiceKinds]uint32 // how often a choice is not the default, of 65,536
-
-	sharesCounters bool // programs share their counts with the simulator, see Runtime.ShareCounters
 
 	algorithm   uint8  // of random search
 	visitStalls uint32 // the odds of a stall at each visit; the stalls in odds are drawn once for a place

@@ -12,15 +12,14 @@ import (
 // place. So the ranks know an object by its serial number, which no later object has. The ranks never shrink, not
 // even when the map is cleared.
 type simKeys struct {
-	ranks    *maps.SimRanks // nil until a key holds a pointer
-	numbered bool           // see runtime.simBeginMap
+	ranks *maps.SimRanks // nil until a key holds a pointer
 }
 
 //go:linkname runtime_simMapSeed runtime.simMapSeed
 func runtime_simMapSeed() uintptr
 
 //go:linkname runtime_simBeginMap runtime.simBeginMap
-func runtime_simBeginMap(seed uintptr) (newSeed uintptr, numbered bool)
+func runtime_simBeginMap(seed uintptr) uintptr
 
 //go:linkname runtime_simNoteMapOrder runtime.simNoteMapOrder
 func runtime_simNoteMapOrder()
@@ -44,10 +43,7 @@ func runtime_simUnlockRanks()
 //
 //go:norace
 //go:noinline
-func (k *simKeys) hash(hasher hashFunc, t *abi.Type, key unsafe.Pointer, seed uintptr, add bool) uintptr {
-	if k.numbered {
-		return hasher(key, seed)
-	}
+func (k *simKeys) hash(t *abi.Type, key unsafe.Pointer, seed uintptr, add bool) uintptr {
 	hash, holdsPointer := runtime_simHashSerials(t, key, seed)
 	if !holdsPointer {
 		return hash
@@ -65,7 +61,7 @@ func (k *simKeys) hash(hasher hashFunc, t *abi.Type, key unsafe.Pointer, seed ui
 }
 
 func (ht *HashTrieMap[K, V]) simHash(key *K, add bool) uintptr {
-	return ht.sim.hash(ht.keyHash, abi.TypeFor[K](), abi.NoEscape(unsafe.Pointer(key)), ht.seed, add)
+	return ht.sim.hash(abi.TypeFor[K](), abi.NoEscape(unsafe.Pointer(key)), ht.seed, add)
 }
 
 // simObservesUnused reports whether an observer reads a map that nobody has used yet. Such a read must not initialize

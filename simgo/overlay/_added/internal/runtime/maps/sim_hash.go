@@ -15,9 +15,6 @@ func simMix(a, b uint64) uint64
 //go:linkname simHashAddresses runtime.simHashAddresses
 func simHashAddresses(t *abi.Type, key unsafe.Pointer, seed uintptr) (hash uintptr, holdsPointer bool)
 
-//go:linkname simHashNumbers runtime.simHashNumbers
-func simHashNumbers(t *abi.Type, key unsafe.Pointer, state uintptr, seed uint64) uintptr
-
 //go:linkname simHashSeed runtime.simHashSeed
 func simHashSeed(i int) uintptr
 
@@ -25,7 +22,7 @@ func simHashSeed(i int) uintptr
 func simMapSeed() uintptr
 
 //go:linkname simBeginMap runtime.simBeginMap
-func simBeginMap(seed uintptr) (newSeed uintptr, numbered bool)
+func simBeginMap(seed uintptr) uintptr
 
 //go:linkname simLoopOffsets runtime.simLoopOffsets
 func simLoopOffsets(entries uint64) (entry, directory uint64)
@@ -66,9 +63,6 @@ func (m *Map) simHash(typ *abi.MapType, key unsafe.Pointer) uintptr {
 	if !SimMayHoldPointer(typ.Key) {
 		return typ.Hasher(key, m.seed)
 	}
-	if m.simNumbered {
-		return simHashNumbers(typ.Key, key, m.seed, 0)
-	}
 	hash, holdsPointer := simHashAddresses(typ.Key, key, m.seed)
 	if !holdsPointer {
 		return hash
@@ -76,14 +70,9 @@ func (m *Map) simHash(typ *abi.MapType, key unsafe.Pointer) uintptr {
 	return m.simRanks().Hash(hash, m.seed)
 }
 
-// simUsesRanks reports whether keys of the map may need ranks.
-func (m *Map) simUsesRanks(typ *abi.MapType) bool {
-	return SimMayHoldPointer(typ.Key) && !m.simNumbered
-}
-
 // simBeforeFirstKey is called before an assignment to an empty map.
 func (m *Map) simBeforeFirstKey() {
-	m.seed, m.simNumbered = simBeginMap(m.seed)
+	m.seed = simBeginMap(m.seed)
 	if ranks := m.simRanks(); ranks != nil {
 		*ranks = SimRanks{}
 	}
@@ -94,7 +83,7 @@ func (m *Map) simBeforeAssign(typ *abi.MapType, key unsafe.Pointer) {
 	if m.used == 0 {
 		m.simBeforeFirstKey()
 	}
-	if !m.simUsesRanks(typ) || m.dirLen == 0 && m.used < abi.MapGroupSlots {
+	if !SimMayHoldPointer(typ.Key) || m.dirLen == 0 && m.used < abi.MapGroupSlots {
 		return
 	}
 	hash, holdsPointer := simHashAddresses(typ.Key, key, m.seed) // it may panic, so it comes first
@@ -128,8 +117,8 @@ func (m *Map) simAddRank(typ *abi.MapType, key unsafe.Pointer, hash uintptr) {
 
 // simHashMoved returns the hash of a key that moves from a small map to this table, which is its first.
 func (t *table) simHashMoved(typ *abi.MapType, m *Map, key unsafe.Pointer) uintptr {
-	if !m.simUsesRanks(typ) {
-		return m.simHash(typ, key)
+	if !SimMayHoldPointer(typ.Key) {
+		return typ.Hasher(key, m.seed)
 	}
 	hash, holdsPointer := simHashAddresses(typ.Key, key, m.seed)
 	if !holdsPointer {
@@ -147,7 +136,7 @@ func (t *table) simHashMoved(typ *abi.MapType, m *Map, key unsafe.Pointer) uintp
 // simAfterDelete is called when a key has been deleted from a large map.
 func (m *Map) simAfterDelete(typ *abi.MapType, key unsafe.Pointer) {
 	ranks := m.simRanks()
-	if ranks == nil || m.simNumbered {
+	if ranks == nil {
 		return
 	}
 	if hash, holdsPointer := simHashAddresses(typ.Key, key, m.seed); holdsPointer {
@@ -157,7 +146,7 @@ func (m *Map) simAfterDelete(typ *abi.MapType, key unsafe.Pointer) {
 
 // simBeforeGrow is called before a map gets all new tables at once. It returns the ranks that they must get.
 func (m *Map) simBeforeGrow(typ *abi.MapType) *SimRanks {
-	if m.simUsesRanks(typ) && m.dirLen == 0 && m.used > 0 {
+	if SimMayHoldPointer(typ.Key) && m.dirLen == 0 && m.used > 0 {
 		m.growToTable(typ)
 	}
 	return m.simRanks()
