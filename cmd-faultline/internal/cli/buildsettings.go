@@ -31,9 +31,9 @@ type testSettings struct {
 
 // origin says where the settings of a recorded go test are used again.
 type origin struct {
-	artifact string // directory of the artifact that has recorded them
-	pkg      string // directory of the package
-	within   bool   // only what belongs to the package counts
+	bundle string // directory that has come with the artifact that has recorded them
+	pkg    string // directory of the package
+	within bool   // the test's own arguments are left out
 }
 
 var (
@@ -44,12 +44,13 @@ var (
 )
 
 // runFlags are the flags of faultline test that change what a run does.
-var runFlags = []string{"count", "focus", "leaks", "parallel", "short", "skip", "timeout", "with"}
+var runFlags = []string{"count", "focus", "leaks", "parallel", "skip", "timeout", "with"}
 
 // settings returns the parts of a recorded invocation that work here: the files that they name must exist.
 // The artifact may be someone else's, so it takes only what it knows.
 func (o origin) settings(in *artifact.Invocation) testSettings {
-	s := testSettings{env: o.variables(in.Env), isExisting: begins(in.Args, "faultline", "test")}
+	s := testSettings{isExisting: begins(in.Args, "faultline", "test")}
+	s.env, s.leftOut = o.variables(in.Env)
 	rest := in.Args[min(2, len(in.Args)):]
 	for ; len(rest) > 0 && strings.HasPrefix(rest[0], "-"); rest = rest[1:] {
 		flag := rest[0]
@@ -59,11 +60,11 @@ func (o origin) settings(in *artifact.Invocation) testSettings {
 			rest = rest[1:]
 			s.pattern = rest[0]
 		case flag == "-count=1":
-		case o.keeps(name, value):
+		case isSwitch(value) && slices.Contains(buildSwitches, name), hasValue && o.keeps(name, value):
 			s.build = append(s.build, flag)
-		case name == "short", s.isExisting && slices.Contains(runFlags, name) && hasValue:
+		case isSwitch(value) && name == "short", s.isExisting && slices.Contains(runFlags, name) && hasValue:
 			s.flags = append(s.flags, flag)
-		case s.isExisting && name == "schema" && o.has(value):
+		case s.isExisting && name == "schema" && hasValue && o.hasSchema(value):
 			s.flags = append(s.flags, flag)
 		default:
 			s.leftOut = append(s.leftOut, flag)
@@ -72,19 +73,38 @@ func (o origin) settings(in *artifact.Invocation) testSettings {
 	if begins(rest, ".", "-args") {
 		s.args = rest[1:]
 	}
-	if o.within { // a test's own flags can name any file
+	if o.within || slices.ContainsFunc(s.args, reachesOutside) {
 		s.leftOut, s.args = append(s.leftOut, s.args...), nil
 	}
 	return s
 }
 
-// variables returns the variables that change the build.
-func (o origin) variables(recorded []string) (env []string) {
+// buildSwitches are the flags without a value that change the build.
+var buildSwitches = []string{"race", "msan", "asan", "trimpath"}
+
+// isSwitch reports whether the value of a flag is missing or a boolean.
+func isSwitch(value string) bool {
+	_, err := strconv.ParseBool(cmp.Or(value, "true"))
+	return err == nil
+}
+
+// reachesOutside reports whether an argument of a test binary can name a file outside of the package. So can the flags
+// of package testing, such as -test.outputdir, and faultline never records those.
+func reachesOutside(arg string) bool {
+	isOutside := func(word string) bool { return !filepath.IsLocal(word) }
+	words := strings.FieldsFunc(arg, func(r rune) bool { return strings.ContainsRune("=, ", r) })
+	return strings.HasPrefix(strings.TrimLeft(arg, "-"), "test.") || slices.ContainsFunc(words, isOutside)
+}
+
+// variables returns the variables that change the build, and those that do not work here.
+func (o origin) variables(recorded []string) (env, leftOut []string) {
 	work := os.Getenv("GOWORK")
 	for _, variable := range recorded {
 		switch name, value, _ := strings.Cut(variable, "="); {
 		case name == "GOWORK" && (value == "off" || o.has(value)):
 			work = value
+		case name == "GOWORK" && value != work:
+			leftOut = append(leftOut, variable)
 		case name == testbinary.ArchVariable:
 			env = append(env, variable)
 		}
@@ -92,7 +112,7 @@ func (o origin) variables(recorded []string) (env []string) {
 	if work != "" {
 		env = append(env, "GOWORK="+work)
 	}
-	return env
+	return env, leftOut
 }
 
 // warn names the arguments that are left out.
@@ -113,12 +133,9 @@ func (s testSettings) commandLine(test string) []string {
 	return slices.Concat([]string{program, "test"}, flags, []string{"-run", pattern, "."}, s.args)
 }
 
-// keeps reports whether a flag matters to what is in the test, and works here.
+// keeps reports whether a flag with a value matters to what is in the test, and works here.
 func (o origin) keeps(name, value string) bool {
 	switch name {
-	case "race", "msan", "asan", "trimpath":
-		_, err := strconv.ParseBool(cmp.Or(value, "true"))
-		return err == nil
 	case "gcflags":
 		return plainCompilerFlags.MatchString(value)
 	case "ldflags":
@@ -133,24 +150,27 @@ func (o origin) keeps(name, value string) bool {
 	return false
 }
 
-// has reports whether a file exists and may decide what is built. One that came with the artifact
-// may not, because it can name any code.
+// has reports whether a file exists and may decide what is built. It can name any code, so it must be the user's own:
+// in the package's directory or in one above it, where the go command looks for such files too.
 func (o origin) has(file string) bool {
 	if !filepath.IsAbs(file) {
 		file = filepath.Join(o.pkg, file)
 	}
 	info, err := os.Stat(file)
-	if err != nil || !info.Mode().IsRegular() {
+	if err != nil || !info.Mode().IsRegular() || cameWith(o.bundle, file) {
 		return false
 	}
-	if _, err := inside(o.artifact, file); err == nil {
-		return false
-	}
-	if !o.within {
-		return true
-	}
-	_, err = inside(filepath.Dir(file), o.pkg) // where the go command looks for such files, too
+	_, err = inside(filepath.Dir(file), o.pkg)
 	return err == nil
+}
+
+// hasSchema reports whether the file or directory of --schema is here. Only a private server runs its statements.
+func (o origin) hasSchema(name string) bool {
+	if !filepath.IsAbs(name) {
+		name = filepath.Join(o.pkg, name)
+	}
+	_, err := os.Stat(name)
+	return err == nil && !cameWith(o.bundle, name)
 }
 
 // isVendored reports whether the package, or a directory above it, has a vendor directory.

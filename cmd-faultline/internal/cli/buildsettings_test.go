@@ -12,7 +12,7 @@ import (
 	"github.com/hmdsefi/faultline/human"
 )
 
-// A replay that is not the recorded command builds the same test, as far as the files are there.
+// A replay builds the same test, as far as the files are there.
 func TestReplayKeepsBuildSettings(t *testing.T) {
 	t.Setenv("GOWORK", "")
 	root := t.TempDir()
@@ -36,7 +36,7 @@ func TestReplayKeepsBuildSettings(t *testing.T) {
 		{"flags", "off", []string{"-mod=mod", "-tags=a,b.é", "-race"}, "off -mod=mod -tags=a,b.é -race", "off -mod=mod -tags=a,b.é -race"},
 		{"files of the module", module + "/go.work", []string{"-modfile=" + module + "/x.mod"}, module + "/go.work -modfile=" + module + "/x.mod", module + "/go.work -modfile=" + module + "/x.mod"},
 		{"a file beside the package", "", []string{"--modfile=../x.mod"}, "--modfile=../x.mod", "--modfile=../x.mod"},
-		{"other files", root + "/elsewhere/go.work", []string{"-modfile=" + root + "/elsewhere/x.mod"}, root + "/elsewhere/go.work -modfile=" + root + "/elsewhere/x.mod", ""},
+		{"other files", root + "/elsewhere/go.work", []string{"-modfile=" + root + "/elsewhere/x.mod"}, "", ""},
 		{"files that are not here", "/nowhere/go.work", []string{"-modfile=/nowhere/x.mod", "-overlay=" + module, "-mod=vendor"}, "", ""},
 		{"files of the artifact", dir + "/go.work", []string{"-modfile=" + dir + "/x.mod"}, "", ""},
 		{"what does not matter", "", []string{"-v", "-exec=sh", "-toolexec=sh", "-mod=$(x)", "-tags=a;b", "-race=x"}, "", ""},
@@ -62,7 +62,7 @@ func TestReplayKeepsBuildSettings(t *testing.T) {
 			if got != option.want {
 				t.Errorf("%s, within %q: it runs with %q, want %q", c.name, option.within, got, option.want)
 			}
-			printed := shellWords(text)
+			printed := slices.Concat(callsIn(text)...)
 			if start := slices.Index(printed, "go"); start < 0 || !slices.Equal(printed[start:], run.Args) || variable(printed, "GOWORK") != variable(run.Env, "GOWORK") {
 				t.Errorf("%s: it prints %s and runs %q", c.name, text, run.Args)
 			}

@@ -53,7 +53,7 @@ func (b *bench) readers() [][]string {
 		{"trace", d}, {"show", d}, {"render", "--stdout", "--all", d}, {"explain", d}, {"diff", d, d},
 		{"show", "--json", "--all-faults", d}, {"explain", "--json", d}, {"diff", "--json", "testdata/artifacts/kept", d}, {"trace", "--count", d},
 		{"trace", "--causes", "7", d}, {"trace", "--effects", "3", d}, {"trace", "--slice", "--last", "3", "--json", d},
-		{"explain", "--event", "4", d}, {"replay", "--print", d}, {"open", "--print", d},
+		{"explain", "--event", "4", d}, {"open", "--print", d},
 	}
 }
 

@@ -167,13 +167,13 @@ func (s *session) describeReplay(d *delve.Session, a *failedRun, o debugOptions)
 	if err != nil {
 		return err
 	}
-	if d.Dir, err = testedDir(a.original, o.within); err != nil {
+	if d.Dir, err = testedDir(a.original, dir, o.within); err != nil {
 		return err
 	}
 	if err := describePrograms(d, a.Artifact); err != nil {
 		return err
 	}
-	settings := origin{dir, d.Dir, o.within != ""}.settings(invocationOf(a.original.Replay))
+	settings := origin{bundleOf(a.original, dir), d.Dir, o.within != ""}.settings(invocationOf(a.original.Replay))
 	settings.warn(s.Err)
 	o.Shrunk, o.Test = a.shrunk, a.original.Test
 	for _, pair := range os.Environ() {

@@ -12,7 +12,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/detvet/vettool"
 )
 
@@ -167,21 +166,6 @@ func TestExamplesCanBeParsed(t *testing.T) {
 			if err := found.ParseFlags(rest); err != nil {
 				t.Errorf("%s: the example %q: %v", path, m[1], err)
 			}
-		}
-	}
-}
-
-func TestRecordedDir(t *testing.T) {
-	for command, want := range map[string]string{
-		"cd /src/kv && go test .":                     "/src/kv",
-		"cd '/my src/it'\\''s' && FAULTLINE_SEED=1 x": "/my src/it's",
-		"go test .":             "",
-		"cd $HOME && go test .": "",
-		"cd 'open && x":         "",
-		"cd a; rm -r b && c":    "",
-	} {
-		if got := recordedDir(artifact.Replay{Command: command}); got != want {
-			t.Errorf("%s: got %q, want %q", command, got, want)
 		}
 	}
 }

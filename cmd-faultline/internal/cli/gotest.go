@@ -16,24 +16,16 @@ import (
 )
 
 func withinFlag(c *cobra.Command, within *string) {
-	c.Flags().StringVar(within, "within", "", "`DIR`: run go test for a package in DIR, not the recorded command")
+	c.Flags().StringVar(within, "within", "", "`DIR`: look for the package in DIR, and leave out the test's own arguments")
 }
 
-// testCommand returns what runs the test of an artifact again, and how it is
-// written. That is the text which the artifact records, as long as neither a
-// schedule nor a directory that must hold the package is given, and the directory
-// of that text is there. Otherwise it is a go test that is made up here, and nothing
-// that the artifact says is run.
+// testCommand returns what runs the test of an artifact again, and how it is written. The artifact may be someone
+// else's, so the command is put together here, from the parts that [origin.settings] lets through.
 func (s *session) testCommand(a *artifact.Artifact, dir, schedule, within string) (*exec.Cmd, string, error) {
-	if schedule == "" && within == "" {
-		if ran := invocationOf(a.Report.Replay).Dir; ran == "" || isDir(ran) {
-			return s.shellCommand(a, dir)
-		}
-	}
 	if schedule == "" && a.Report.Variant != "" && a.Schedule != nil { // the seed alone leads to another run
 		schedule = dir
 	}
-	pkg, err := testedDir(a.Report, within)
+	pkg, err := testedDir(a.Report, dir, within)
 	if err != nil {
 		return nil, "", err
 	}
@@ -51,7 +43,7 @@ func (s *session) testCommand(a *artifact.Artifact, dir, schedule, within string
 		}
 		name, value = "FAULTLINE_SCHEDULE", full
 	}
-	settings := origin{dir, pkg, within != ""}.settings(invocationOf(a.Report.Replay))
+	settings := origin{bundleOf(a.Report, dir), pkg, within != ""}.settings(invocationOf(a.Report.Replay))
 	settings.warn(s.Err)
 	in := &artifact.Invocation{Dir: pkg, Env: settings.env, Args: settings.commandLine(a.Report.Test)}
 	in.Env = append(in.Env, name+"="+value)
@@ -60,8 +52,12 @@ func (s *session) testCommand(a *artifact.Artifact, dir, schedule, within string
 			in.Env = append(in.Env, variable.Name+"="+variable.Value)
 		}
 	}
+	text := in.String()
+	if artifact.Visible(text) != text {
+		return nil, "", fmt.Errorf("the command for %s has hidden characters and is not run: %s", dir, text)
+	}
 	run, err := s.processOf(in)
-	return run, in.String(), err
+	return run, text, err
 }
 
 // processOf returns the process for an invocation of go test or faultline test that was put together here.
@@ -82,17 +78,17 @@ func (s *session) processOf(in *artifact.Invocation) (run *exec.Cmd, err error) 
 	return run, nil
 }
 
-// testedDir returns the directory of the package that an artifact is of, which may have
+// testedDir returns the directory of the package of the artifact in a folder, which may have
 // been made on another machine. With within, it must be in that directory.
-func testedDir(r *artifact.Report, within string) (string, error) {
+func testedDir(r *artifact.Report, folder, within string) (string, error) {
 	dir := ""
 	if within != "" {
-		dir = listedDir(r.Package, within)
+		dir = ownDir(r.Package, within)
 	}
 	if dir == "" {
-		dir = listedDir(r.Package, "")
+		dir = ownDir(r.Package, "")
 	}
-	if ran := invocationOf(r.Replay).Dir; dir == "" && isDir(ran) {
+	if ran := invocationOf(r.Replay).Dir; dir == "" && mayHavePackage(ran, bundleOf(r, folder)) {
 		dir = ran
 	}
 	switch {
@@ -104,22 +100,26 @@ func testedDir(r *artifact.Report, within string) (string, error) {
 	return dir, nil
 }
 
-// shellCommand returns the command that an artifact records, to be run in the
-// shell. It must show all of itself.
-func (s *session) shellCommand(a *artifact.Artifact, dir string) (*exec.Cmd, string, error) {
-	command := a.Report.Replay.Command
-	switch {
-	case command == "":
-		return nil, "", fmt.Errorf("%s has no command to run; set FAULTLINE_REPLAY to it and run go test", dir)
-	case artifact.Visible(command) != command:
-		return nil, "", fmt.Errorf("the command of %s has hidden characters and is not run: %s", dir, command)
+// bundleOf returns the directory that may have come with an artifact: the root of its artifacts, or the artifact itself
+// if it was moved.
+func bundleOf(r *artifact.Report, dir string) string {
+	full, err := filepath.Abs(dir)
+	if err != nil {
+		return dir
 	}
-	run := exec.CommandContext(s.context(), "sh", "-c", command)
-	if run.Err != nil {
-		return nil, "", fmt.Errorf("there is no shell 'sh' to run it in; run it yourself: %s", command)
-	}
-	run.Dir = a.Report.Replay.Dir
-	return run, command, nil
+	key := artifact.Key{Package: r.Package, Test: r.Test, Seed: uint64(r.Seed), Variant: r.Variant}
+	return strings.TrimSuffix(full, key.Dir())
+}
+
+// mayHavePackage reports whether a test may run in the directory that an artifact has recorded.
+func mayHavePackage(recorded, bundle string) bool {
+	return filepath.IsAbs(recorded) && isDir(recorded) && !cameWith(bundle, recorded)
+}
+
+// cameWith reports whether a file or a directory may have come with artifacts. It could then have any code.
+func cameWith(bundle, name string) bool {
+	_, err := inside(bundle, name)
+	return err == nil
 }
 
 // context is done when what the command runs must end.

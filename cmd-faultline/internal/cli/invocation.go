@@ -1,8 +1,12 @@
 package cli
 
 import (
+	"cmp"
 	"slices"
 	"strings"
+
+	"mvdan.cc/sh/v3/expand"
+	"mvdan.cc/sh/v3/syntax"
 
 	"github.com/hmdsefi/faultline/artifact"
 )
@@ -13,15 +17,19 @@ func invocationOf(r artifact.Replay) *artifact.Invocation {
 	if r.Invocation != nil {
 		return r.Invocation
 	}
-	in := &artifact.Invocation{Dir: recordedDir(r)}
-	words := shellWords(r.Command)
-	for i, word := range words {
-		if begins(words[i:], "go", "test") || begins(words[i:], "faultline", "test") {
-			in.Args = words[i:]
-			break
+	in := &artifact.Invocation{Dir: r.Dir}
+	for _, words := range callsIn(r.Command) {
+		if len(words) == 2 && words[0] == "cd" && in.Dir == "" {
+			in.Dir = words[1]
 		}
-		if strings.Contains(word, "=") {
-			in.Env = append(in.Env, word)
+		for i, word := range words {
+			if begins(words[i:], "go", "test") || begins(words[i:], "faultline", "test") {
+				in.Args = words[i:]
+				return in
+			}
+			if strings.Contains(word, "=") {
+				in.Env = append(in.Env, word)
+			}
 		}
 	}
 	return in
@@ -31,52 +39,44 @@ func begins(words []string, first ...string) bool {
 	return len(words) >= len(first) && slices.Equal(words[:len(first)], first)
 }
 
-// recordedDir returns the directory that a replay command is run in, or goes
-// to first; empty if it is not known.
-func recordedDir(r artifact.Replay) string {
-	rest, ok := strings.CutPrefix(r.Command, "cd ")
-	if r.Dir != "" || !ok {
-		return r.Dir
-	}
-	if !strings.HasPrefix(rest, "'") {
-		dir, _, found := strings.Cut(rest, " && ")
-		if !found || strings.ContainsAny(dir, " '\"\\$`") {
-			return ""
-		}
-		return dir
-	}
-	// In single quotes only a single quote is special: it is written '\''.
-	dir, _, found := strings.Cut(rest[1:], "' && ")
-	dir = strings.ReplaceAll(dir, `'\''`, "\x00")
-	if !found || strings.Contains(dir, "'") {
-		return ""
-	}
-	return strings.ReplaceAll(dir, "\x00", "'")
-}
+// longestCommand limits the text that is parsed, because the parser's stack grows with it.
+const longestCommand = 64 << 10
 
-// shellWords splits a command into its words, as a shell does with what [human.ShellQuote] has
-// quoted.
-func shellWords(command string) []string {
-	var words []string
-	var word strings.Builder
-	quoted, escaped := false, false
-	for _, r := range command + " " {
-		switch {
-		case escaped:
-			escaped = false
-			word.WriteRune(r)
-		case r == '\'':
-			quoted = !quoted
-		case quoted:
-			word.WriteRune(r)
-		case r == '\\':
-			escaped = true
-		case r != ' ':
-			word.WriteRune(r)
-		case word.Len() > 0:
-			words = append(words, word.String())
-			word.Reset()
+// callsIn returns the words of each call in a shell command, with its assignments. It returns nil if the command is more
+// than one list of calls with literal words.
+func callsIn(command string) (calls [][]string) {
+	if len(command) > longestCommand {
+		return nil
+	}
+	file, err := syntax.NewParser(syntax.Variant(syntax.LangPOSIX)).Parse(strings.NewReader(command), "")
+	if err != nil || len(file.Stmts) != 1 {
+		return nil
+	}
+	var found []*syntax.CallExpr
+	for node := range syntax.Preorder(file) {
+		switch node := node.(type) {
+		case *syntax.CallExpr:
+			found = append(found, node)
+		case *syntax.Lit:
+			if strings.Contains(node.Value, "{") { // it may stand for very many words
+				return nil
+			}
+		case *syntax.File, *syntax.Stmt, *syntax.BinaryCmd, *syntax.Assign, *syntax.Word, *syntax.SglQuoted:
+		default:
+			return nil
 		}
 	}
-	return words
+	for _, call := range found {
+		var words []*syntax.Word
+		for _, a := range call.Assigns {
+			name := []syntax.WordPart{&syntax.Lit{Value: a.Name.Value + "="}}
+			words = append(words, &syntax.Word{Parts: append(name, cmp.Or(a.Value, &syntax.Word{}).Parts...)})
+		}
+		fields, err := expand.Fields(nil, append(words, call.Args...)...)
+		if err != nil {
+			return nil
+		}
+		calls = append(calls, fields)
+	}
+	return calls
 }

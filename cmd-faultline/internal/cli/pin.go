@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"go/build"
 	"io/fs"
 	"os"
 	"os/exec"
@@ -189,7 +190,7 @@ func packageDir(r *artifact.Report, given string) (string, error) {
 		}
 		return filepath.Clean(given), nil
 	}
-	if dir := listedDir(r.Package, ""); dir != "" {
+	if dir := ownDir(r.Package, ""); dir != "" {
 		return dir, nil
 	}
 	if dir := invocationOf(r.Replay).Dir; isDir(dir) {
@@ -200,9 +201,19 @@ func packageDir(r *artifact.Report, given string) (string, error) {
 
 // listedDir returns the directory that go list, run in the directory from, knows for
 // a package; empty if it knows none.
-func listedDir(pkg, from string) string {
+func listedDir(pkg, from string) string { return listDir("{{.Dir}}", pkg, from) }
+
+// ownDir is listedDir for a package that a file names. Only the packages of the user's own modules count.
+func ownDir(pkg, from string) string {
+	if build.IsLocalImport(pkg) || filepath.IsAbs(pkg) { // go list would take it for a directory
+		return ""
+	}
+	return listDir("{{if and .Module .Module.Main}}{{.Dir}}{{end}}", pkg, from)
+}
+
+func listDir(format, pkg, from string) string {
 	// With -e also if all files have a build constraint, as //go:build integration.
-	list := exec.Command("go", "list", "-e", "-find", "-f", "{{.Dir}}", "--", pkg)
+	list := exec.Command("go", "list", "-e", "-find", "-f", format, "--", pkg)
 	list.Dir = from
 	out, err := list.Output()
 	dir := strings.TrimSpace(string(out))

@@ -34,7 +34,7 @@ func watch(run *exec.Cmd, r *artifact.Report, of artifact.Run) (*witness, error)
 	w := &witness{test: r.Test, run: of.String(), file: strings.TrimSpace(os.Getenv(resultsVariable))}
 	if w.file != "" {
 		if !filepath.IsAbs(w.file) {
-			w.file = filepath.Join(cmp.Or(run.Dir, invocationOf(r.Replay).Dir), w.file)
+			w.file = filepath.Join(run.Dir, w.file)
 		}
 		if info, err := os.Stat(w.file); err == nil {
 			w.before = info.Size()

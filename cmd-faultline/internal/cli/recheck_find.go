@@ -65,11 +65,11 @@ func (t failedTest) packageIn(scope string) (string, error) {
 	here := cmp.Or(scope, ".")
 	// faultline init gives the test a module of its own, which go list does not see from the root.
 	for _, from := range []string{here, filepath.Join(here, filepath.Base(t.Invocation.Dir))} {
-		if dir := listedDir(t.Package, from); dir != "" {
+		if dir := ownDir(t.Package, from); dir != "" {
 			return inside(cmp.Or(scope, dir), dir)
 		}
 	}
-	if dir := t.Invocation.Dir; isDir(dir) {
+	if dir := t.Invocation.Dir; mayHavePackage(dir, t.folder) {
 		return inside(cmp.Or(scope, dir), dir)
 	}
 	return "", fmt.Errorf("the directory of package %q is not known here; run this in its module", t.Package)

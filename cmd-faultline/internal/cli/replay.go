@@ -48,15 +48,10 @@ func (s *session) replay(dir string, o replayOptions) error {
 			return err
 		}
 	}
-	small := o.schedule == "" && !o.full && hasFile(a, artifact.MinimalFile)
-	if small {
+	if o.schedule == "" && !o.full && hasFile(a, artifact.MinimalFile) {
 		o.schedule = filepath.Join(dir, artifact.MinimalFile)
 	}
 	run, text, err := s.testCommand(a, dir, o.schedule, o.within)
-	if small && err != nil && o.within == "" { // the recorded command needs no package
-		o.schedule = ""
-		run, text, err = s.testCommand(a, dir, "", "")
-	}
 	if err != nil {
 		return err
 	}
