@@ -28,3 +28,23 @@ func TestDefaultRootOfEachUser(t *testing.T) {
 		t.Errorf("another user gets %s, want %s", got, want)
 	}
 }
+
+func TestDefaultRootIsClosedToOthers(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("each user has a temporary directory")
+	}
+	t.Setenv("TMPDIR", t.TempDir())
+	for _, state := range []string{"missing", "open"} {
+		w, err := Create(DefaultRoot(), Key{Package: "kv", Test: "TestKV"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		w.Abort()
+		if info, err := os.Stat(DefaultRoot()); err != nil || info.Mode().Perm() != 0o700 {
+			t.Errorf("a root that was %s is now %v, %v", state, info, err)
+		}
+		if err := os.Chmod(DefaultRoot(), 0o755); err != nil {
+			t.Fatal(err)
+		}
+	}
+}

@@ -62,7 +62,7 @@ func (w *Writer) open() error {
 	if err := w.step("root"); err != nil {
 		return err
 	}
-	if err := os.MkdirAll(w.path, 0o755); err != nil {
+	if err := MakeRoot(w.path); err != nil {
 		return fmt.Errorf("cannot make the root directory: %w; choose one that can be written", err)
 	}
 	root, err := os.OpenRoot(w.path)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/mcp"
 )
 
@@ -39,7 +40,7 @@ func (s *session) mcp(o mcpOptions) error {
 	}
 	if o.artifacts == "" {
 		o.artifacts = s.artifactsRoot()
-		if err := os.MkdirAll(o.artifacts, 0o755); err != nil {
+		if err := artifact.MakeRoot(o.artifacts); err != nil {
 			return err
 		}
 	}

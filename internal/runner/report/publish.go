@@ -80,7 +80,7 @@ func (rep *Reporter) writeOverview(all *artifact.Findings) (page string, err err
 	if _, err := os.Lstat(page); len(all.Findings) == 0 && (err != nil || rep.Test.SelectsSubtests()) {
 		return "", nil
 	}
-	if err := os.MkdirAll(rep.root(), 0o755); err != nil {
+	if err := artifact.MakeRoot(rep.root()); err != nil {
 		return "", err
 	}
 	root, err := os.OpenRoot(rep.root())
