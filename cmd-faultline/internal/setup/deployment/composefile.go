@@ -76,12 +76,6 @@ func (r *reader) loadCompose(name, profile string) (*composeFile, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !r.HasGit(r.Root) {
-		if slices.ContainsFunc(used, func(v repo.Variable) bool { return v.Value != "" }) {
-			r.Note("the test has values from .env files, and git cannot tell which are private; look for secrets before you commit it")
-		}
-		return f, nil
-	}
 	f.disguise.Learn(r.Module, used)
 	f.disguise.Allow(f.ServiceNames()) // they name the nodes
 	if f.Project, err = f.load(f.disguise.Value); err != nil {

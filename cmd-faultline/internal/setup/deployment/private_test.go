@@ -125,3 +125,28 @@ func TestUntrackedCopyMakesNothingPublic(t *testing.T) {
 	wantNoPIN(t, deployment.Source{Dir: setuptest.RepositoryOf(t, ".gitignore", "*.local", "compose.yaml", "include: [a.local]",
 		"a.local", privatePIN, "a.local~", privatePIN)})
 }
+
+func TestPrivateFilesWithoutGit(t *testing.T) {
+	const api = "services: {api: {image: shop/api, "
+	for name, files := range map[string][]string{
+		"env_file":      {"compose.yaml", api + "env_file: .env}}", ".env", "PIN=xqpin"},
+		"any name":      {"compose.yaml", api + "env_file: keys.txt}}", "keys.txt", "PIN=xqpin"},
+		"interpolation": {"compose.yaml", api + "environment: ['PIN=${PIN}']}}", ".env", "PIN=xqpin"},
+		"ignored":       {"compose.yaml", "include: [a.local]", ".gitignore", "*.local", "a.local", privatePIN},
+		"script": {"prod.env", "PIN=xqpin", "Dockerfile", `
+FROM golang
+COPY . .
+RUN go build -o /server ./cmd/api
+CMD . ./prod.env; PIN=$PIN /server`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			wantNoPIN(t, deployment.Source{Dir: setuptest.Shop(t, append(files, "cmd/api/main.go", setuptest.Program)...)})
+		})
+	}
+}
+
+func TestWordsOfTheSourceStayWithoutGit(t *testing.T) {
+	test, _ := planned(t, deployment.Source{Dir: setuptest.Shop(t, "cmd/api/main.go", setuptest.Program+"// It can be ephemeral.",
+		"compose.yaml", "services: {api: {image: shop/api, env_file: .env}}", ".env", "STORE=ephemeral")})
+	setuptest.WantAll(t, test, `"STORE=ephemeral"`)
+}

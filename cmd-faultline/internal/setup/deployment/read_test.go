@@ -328,14 +328,6 @@ secrets: {token: {file: token.secret}}
 	setuptest.WantAll(t, said, "made up values for PASSED, REDIS_PASSWORD, REDIS_URL, SIGNING_KEY, TTL, USED, VERSION,", "made up the content of the secret token")
 }
 
-func TestWarningWithoutGit(t *testing.T) {
-	const warning, compose = "look for secrets", "services: {shop: {image: redis, environment: {PORT: 7000, KEY: '${KEY:-}'}}}"
-	_, said := planned(t, deployment.Source{Dir: setuptest.Shop(t, "compose.yaml", compose)})
-	setuptest.WantNone(t, said, warning)
-	_, said = planned(t, deployment.Source{Dir: setuptest.Shop(t, "compose.yaml", compose, ".env", "KEY=abc")})
-	setuptest.WantAll(t, said, warning)
-}
-
 func TestHugeInputIsRefused(t *testing.T) {
 	for want, files := range map[string][]string{
 		"compose.yaml:1: api has 100000000 replicas": {"compose.yaml", "services: {api: {image: shop/api, deploy: {replicas: 100000000}}}"},

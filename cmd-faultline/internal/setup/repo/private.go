@@ -32,17 +32,12 @@ func (m *Module) ReadPublic(name string) ([]byte, error) {
 }
 
 // ReadAny returns the content of a file that the deployment cannot do without, and whether the file is private.
-// Without git there is nothing to compare its words with, so the user gets a warning instead.
 func (m *Module) ReadAny(name string) (text []byte, isPrivate bool, err error) {
 	if text, err = m.ReadPublic(name); !errors.Is(err, ErrPrivate) {
 		return text, false, err
 	}
 	if text, err = os.ReadFile(name); err != nil {
 		return nil, false, err
-	}
-	if !m.HasGit(m.Root) {
-		m.Note("%s is outside the module; look for its secrets in the test before you commit it", m.FromRoot(name))
-		return text, false, nil
 	}
 	m.Disguise.AddPrivate(string(text))
 	return text, true, nil
@@ -52,7 +47,7 @@ func (m *Module) ReadAny(name string) (text []byte, isPrivate bool, err error) {
 // not matter through which variables and scripts a private value has passed.
 func (m *Module) Conceal(name, value string) string {
 	d := m.Disguise
-	if d.private == nil || value == "" || !m.HasGit(m.Root) {
+	if d.private == nil || value == "" {
 		return value
 	}
 	d.Learn(m, []Variable{{name, value}})
@@ -121,7 +116,7 @@ var programPath = regexp.MustCompile(`^[\w./][\w./-]*$`)
 // file, because notes reach the logs of CI jobs.
 func (m *Module) Quote(args ...string) string {
 	d := m.Disguise
-	if d.private == nil || !m.HasGit(m.Root) {
+	if d.private == nil {
 		return Summary(args)
 	}
 	d.quoting.Lock()
@@ -164,7 +159,7 @@ func (m *Module) checkIgnore(name string) (isIgnored bool, err error) {
 }
 
 // IsPrivate reports whether a file is outside the repository, or git ignores it, or git cannot tell. A symbolic link
-// is private if its target is.
+// is private if its target is. Outside of a git repository, see [Module.isPrivateWithoutGit].
 func (m *Module) IsPrivate(name string) bool {
 	top := m.Top // a compose file can move it above the repository
 	up, err := m.Run(m.Root, "git", "rev-parse", "--show-cdup")
@@ -180,8 +175,11 @@ func (m *Module) IsPrivate(name string) bool {
 	if !filepath.IsLocal(Relative(top, name)) {
 		return true
 	}
-	if !hasGit || name == top {
+	if name == top {
 		return false
+	}
+	if !hasGit {
+		return m.isPrivateWithoutGit(name)
 	}
 	isIgnored, err := m.checkIgnore(name)
 	return isIgnored || err != nil
@@ -189,33 +187,43 @@ func (m *Module) IsPrivate(name string) bool {
 
 // Grep searches for fixed strings in the files that git tracks, and in the public files of the deployment. Any other
 // file may be a copy of a private file, such as an editor's backup.
+// Outside of a git repository, the Go files stand for the tracked files.
 func (m *Module) Grep(patterns []string, flags ...string) (lines []string) {
 	patterns = slices.DeleteFunc(slices.Clone(patterns), func(p string) bool { return p == "" })
 	if len(patterns) == 0 {
 		return nil
 	}
+	dir, source, sourceScope, publicScope := m.Root, ":/", "--recurse-submodules", "--untracked"
+	if !m.HasGit(m.Root) {
+		dir, source, sourceScope, publicScope = m.Top, "*.go", "--no-index", "--no-index"
+		flags = append(slices.Clip(flags), "--exclude-standard")
+	}
 	search := func(scope string, paths ...string) {
 		args := strings.Fields("grep --no-color --no-line-number --no-column -I -h -F -f -")
 		cmd := exec.CommandContext(m.Context, "git", slices.Concat(args, flags, []string{scope, "--"}, paths)...)
-		cmd.Dir, cmd.Stdin = m.Root, strings.NewReader(strings.Join(patterns, "\n"))
+		cmd.Dir, cmd.Stdin = dir, strings.NewReader(strings.Join(patterns, "\n"))
 		out, _ := cmd.Output() // without a match, or after an error, everything counts as private
 		lines = append(lines, strings.Split(string(out), "\n")...)
 	}
-	search("--recurse-submodules", ":/")
+	search(sourceScope, source)
 	var paths []string
 	for name := range m.Disguise.publicFiles.Range {
-		paths = append(paths, ":(literal)"+m.FromRoot(name.(string)))
+		paths = append(paths, ":(literal)"+Relative(dir, name.(string)))
 	}
 	if paths != nil {
-		search("--untracked", paths...)
+		search(publicScope, paths...)
 	}
 	return lines
 }
 
 // HasPrivate reports whether a file or directory is private, or has a private file below it.
 func (m *Module) HasPrivate(name string) bool {
+	git, hasGit := m.gitIn, m.HasGit(m.Root)
+	if !hasGit {
+		git = m.gitAsIfInitialized
+	}
 	hasIgnored := func(dir string) bool {
-		ignored, _ := m.Run(dir, "git", "ls-files", "--others", "--ignored", "--exclude-standard", "--directory")
+		ignored, _ := git(dir, "ls-files", "--others", "--ignored", "--exclude-standard", "--directory")
 		return ignored != ""
 	}
 	found := m.IsPrivate(name) || IsDir(name) && hasIgnored(name)
@@ -224,13 +232,15 @@ func (m *Module) HasPrivate(name string) bool {
 		case found || err != nil: // what cannot be read is not copied
 		case entry.Name() == ".git": // of a submodule
 			found = hasIgnored(filepath.Dir(below))
-		case entry.Type()&fs.ModeSymlink != 0:
+		case entry.Type()&fs.ModeSymlink != 0, !hasGit && isEnvFile(below):
 			found = m.IsPrivate(below)
 		}
 		return nil
 	})
 	return found
 }
+
+func (m *Module) gitIn(dir string, args ...string) (string, error) { return m.Run(dir, "git", args...) }
 
 // IsTracked reports whether git tracks a file.
 func (m *Module) IsTracked(name string) bool {
