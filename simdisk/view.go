@@ -31,6 +31,9 @@ type Stats struct {
 // Stats returns the counters of the volume.
 func (v *Volume) Stats() Stats { return v.d.stats }
 
+// Changes returns a number that grows with each change of a file's content or of a directory.
+func (v *Volume) Changes() uint64 { return v.d.seq }
+
 // Used returns how many bytes the files take, see [Config] for what counts.
 func (v *Volume) Used() int64 { return v.d.used }
 

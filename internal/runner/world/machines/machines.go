@@ -39,8 +39,12 @@ type Machine struct {
 	IsVacant bool        // the current release has no program for it
 	Deployed kernel.Time // when it has got that release
 
-	versions []string // names of other versions of its ordinary Go program
+	versions       []string // names of other versions of its ordinary Go program
+	changesInSetup uint64   // of its disk
 }
+
+// HasWritten reports whether anything but the setup has changed the machine's disk. A reused first start counts.
+func (m *Machine) HasWritten() bool { return m.Disk != nil && m.Disk.Changes() != m.changesInSetup }
 
 // Set holds the machines of a run, and what connects and disturbs them.
 type Set struct {
@@ -87,7 +91,14 @@ func (s *Set) InSetup(call string) bool {
 }
 
 // EndSetup notes that the run has begun.
-func (s *Set) EndSetup() { s.started = true }
+func (s *Set) EndSetup() {
+	s.started = true
+	for _, m := range s.all {
+		if m != nil && m.Disk != nil {
+			m.changesInSetup = m.Disk.Changes()
+		}
+	}
+}
 
 // Add adds a machine that starts with the run. A nil program is a setup error.
 func (s *Set) Add(name string, kind Kind, program kernel.Factory) *Machine {
