@@ -30,7 +30,8 @@ func Answers(port int, path string) Probe {
 // Options.ColdStarts percent of the seeds crash a server during the phase. The other seeds skip the work of a
 // first start where that is sound: they begin from the disks and the PostgreSQL data of one earlier start.
 // It is sound if every [Command] may restart, the start changes no stand-in or other server, and the setup and the
-// start time are the same in all seeds. Otherwise the summary says why. Saved files get new modification times.
+// start time are the same in all seeds. Otherwise the summary says why. What that start has not synced
+// is still unsynced.
 func (w *World) Ready(probe Probe, nodes ...*Node) {
 	if !w.before("Ready") || !w.parts.Programs.Enable() {
 		return

@@ -38,9 +38,17 @@ func NewVolume(cfg Config) (*Volume, error) {
 // the two changes them.
 func (d *disk) fork(b *bay) *disk {
 	f := b.disk()
-	f.seq, f.inodes, f.profile, f.journaled = d.seq, d.inodes, d.profile, d.journaled
+	f.profile, f.journaled = d.profile, d.journaled
+	d.copyTo(f)
+	return f
+}
+
+// copyTo gives an empty disk the files of d, with what is pending and what is damaged.
+func (d *disk) copyTo(f *disk) {
+	f.seq, f.inodes = d.seq, d.inodes
 	to := map[*inode]*inode{nil: nil, d.root: f.root}
 	f.root.number, f.root.mode, f.root.changed = d.root.number, d.root.mode, d.root.changed
+	f.root.attributes = d.root.attributes
 	var harm Effect // stands for those that did the damage
 	twin := func(x *inode) *inode {
 		y, ok := to[x]
@@ -103,14 +111,13 @@ func (d *disk) fork(b *bay) *disk {
 		}
 	}
 	f.root.each(func(x *inode) { f.used += x.data.size })
-	return f
 }
 
 // twin copies an inode without its entries.
 func (x *inode) twin(f *disk, harm *Effect) *inode {
 	if x.isDir() {
 		y := newDir()
-		y.name, y.links, y.erased = x.name, x.links, x.erased
+		y.name, y.links, y.erased, y.preinstalled = x.name, x.links, x.erased, x.preinstalled
 		y.number, y.mode, y.changed, y.attributes = x.number, x.mode, x.changed, x.attributes
 		return y
 	}
@@ -118,7 +125,7 @@ func (x *inode) twin(f *disk, harm *Effect) *inode {
 	y := &inode{
 		number: x.number, mode: x.mode, changed: x.changed, target: x.target, attributes: x.attributes,
 		name: x.name, links: x.links, erased: x.erased, many: x.many, id: f.twinID(x.id), shared: true,
-		data: x.data, disk: x.disk, pending: x.pending, payload: x.payload, errs: x.errs,
+		data: x.data, disk: x.disk, pending: x.pending, payload: x.payload, errs: x.errs, preinstalled: x.preinstalled,
 		doubt: slices.Clone(x.doubt), rot: slices.Clone(x.rot), cuts: slices.Clone(x.cuts),
 	}
 	for i := range y.rot {

@@ -17,6 +17,7 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
+	"github.com/hmdsefi/faultline/simdisk"
 )
 
 func migrator(w *faultline.World, name string, args ...string) *faultline.Command {
@@ -85,6 +86,25 @@ func TestFirstStartIsReused(t *testing.T) {
 		if reuses := migrated[false] > migrated[true] && len(keys) == 1; migrated[true] == 0 || reuses == draws {
 			t.Errorf("draws %t: the answers by whether the process has migrated are %v, with %d reused keys", draws, migrated, len(keys))
 		}
+	}
+}
+
+// The migrator syncs nothing, so a power loss takes its key, also if the key is of a reused start.
+func TestReusedStartIsNotSynced(t *testing.T) {
+	faultline.ContinueSimulated(t)
+	var answers []string
+	out, err := faultline.Once(faultline.Options{Duration: 12 * time.Second, ColdStarts: -1}, 1, func(w *faultline.World) {
+		answers = nil
+		migrator(w, "a")
+		asker(w, func(answer string) { answers = append(answers, answer) })
+		w.Faults(nil)
+		w.Script(fault.Fault{Kind: fault.PowerLoss, At: 1500 * time.Millisecond, For: time.Second, Target: on("a"), Profile: simdisk.LoseAll.String()})
+	})
+	if err != nil || out.Failure != nil {
+		t.Fatal(err, out.Failure)
+	}
+	if !strings.HasPrefix(answers[0], "false ") || !strings.HasPrefix(answers[len(answers)-1], "true ") {
+		t.Errorf("want a reused start, and a migration after the power loss; the answers are %.8q", answers)
 	}
 }
 

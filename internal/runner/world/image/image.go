@@ -45,8 +45,7 @@ type Files []file
 type file struct {
 	name string // on the volume, without a leading slash
 	mode fs.FileMode
-	data []byte // or the target of a symbolic link
-	size int64  // if a hole follows the data
+	data []byte
 }
 
 // volumeName returns what a volume calls a path of a program.
@@ -104,35 +103,6 @@ func Copy(from, to string) (Files, error) {
 	return files, nil
 }
 
-// maxFile is the most data of one file that [Read] keeps.
-const maxFile = 64 << 20
-
-// Read returns what is on a volume, with the writes that are not synced.
-func Read(v *simdisk.Volume) (Files, error) {
-	var files Files
-	err := fs.WalkDir(v.FS(), ".", func(name string, _ fs.DirEntry, err error) error {
-		if err != nil || name == "." {
-			return err
-		}
-		info, err := v.Lstat(name)
-		if err != nil || info.Mode().IsRegular() {
-			return err
-		}
-		target, _ := v.Readlink(name) // a directory has none
-		files = append(files, file{name: name, mode: info.Mode(), data: []byte(target)})
-		return nil
-	})
-	for _, c := range v.Contents() {
-		info, statErr := v.Lstat(c.Path)
-		data, ok := c.Bytes(maxFile)
-		if statErr != nil || !ok || info.Sys().(simdisk.Inode).Links > 1 {
-			return nil, fmt.Errorf("%s is unreadable, too large or a hard link", c.Path)
-		}
-		files = append(files, file{c.Path, info.Mode(), data, c.Size})
-	}
-	return files, err
-}
-
 // Write writes the files durably, at once in virtual time.
 func (files Files) Write(v *simdisk.Volume) error {
 	for _, f := range files {
@@ -158,13 +128,6 @@ func (files Files) Restore(v *simdisk.Volume) error {
 
 // write renames a file into place, so that a fault at a disk operation cannot leave a part of it.
 func (f *file) write(v *simdisk.Volume) error {
-	if f.mode&fs.ModeSymlink != 0 || f.mode.IsDir() && f.mode.Perm() != 0 { // from Read
-		v.Preinstall(f.name, f.mode&^fs.ModeType, string(f.data))
-		if info, err := v.Lstat(f.name); err == nil && info.IsDir() && info.Mode() != f.mode { // the setup has made it
-			return errors.Join(v.Chmod(f.name, f.mode&^fs.ModeType), v.SyncDir(f.name))
-		}
-		return nil
-	}
 	dir := f.name
 	if !f.mode.IsDir() {
 		dir = path.Dir(dir)
@@ -179,9 +142,6 @@ func (f *file) write(v *simdisk.Volume) error {
 			return err
 		}
 		_, err = out.Write(f.data)
-		if f.size > int64(len(f.data)) {
-			err = errors.Join(err, out.Truncate(f.size))
-		}
 		if err := errors.Join(err, out.Sync(), out.Close()); err != nil {
 			return err
 		}

@@ -8,19 +8,19 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/choice"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/run"
-	"github.com/hmdsefi/faultline/internal/runner/world/image"
 	"github.com/hmdsefi/faultline/internal/runner/world/machines"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simdisk"
 )
 
 // First is one start-up phase from empty disks, without faults. Each process of a test runs it once, with
 // the same seed, and keeps the result in memory. So all processes agree, and changed code never meets old disks.
 type First struct {
 	done     bool
-	took     time.Duration          // until the system was ready
-	failure  *kernel.Failure        // if it was not
-	disks    map[string]image.Files // by node; nil if seeds cannot begin from them
-	services map[string]any         // see Service.Save
+	took     time.Duration                // until the system was ready
+	failure  *kernel.Failure              // if it was not
+	disks    map[string]*simdisk.Snapshot // by node; nil if seeds cannot begin from them
+	services map[string]any               // see Service.Save
 	traffic  *traffic
 	whyNot   string // why seeds cannot begin from the disks
 }
@@ -62,11 +62,11 @@ func (s *Phase) Save() {
 			return
 		}
 	}
-	first.disks, first.services, first.traffic = map[string]image.Files{}, map[string]any{}, s.traffic
+	first.disks, first.services, first.traffic = map[string]*simdisk.Snapshot{}, map[string]any{}, s.traffic
 	for _, m := range s.started() {
 		var err error
 		if m.Kind == machines.Command {
-			first.disks[m.Name()], err = image.Read(m.Disk)
+			first.disks[m.Name()] = m.Disk.Snapshot()
 		} else if s.canSave(m) {
 			first.services[m.Name()], err = s.Services.Save(m.Name())
 		}
@@ -145,7 +145,8 @@ func (s *Phase) Saved(service string) any {
 	return s.First.services[service]
 }
 
-// restoreDisks gives the servers the disks of the first start, unless the run begins with empty disks.
+// restoreDisks gives the servers the disks of the first start, unless the run begins with empty disks. What that start
+// has not synced is still unsynced, as after a kill.
 func (s *Phase) restoreDisks() {
 	if !s.reuses() {
 		return
@@ -153,8 +154,8 @@ func (s *Phase) restoreDisks() {
 	sim := s.Machines.Sim
 	sim.SetStart(sim.Start().Add(s.First.took.Truncate(time.Second) + time.Second))
 	for _, m := range s.Machines.Group(machines.Servers) {
-		if err := s.First.disks[m.Name()].Write(m.Disk); err != nil {
-			sim.Misuse(fmt.Errorf("faultline: cannot restore the disk of %s: %w", m.Name(), err))
+		if saved := s.First.disks[m.Name()]; saved != nil {
+			m.Disk.Restore(saved)
 		}
 	}
 }
