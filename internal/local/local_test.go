@@ -11,7 +11,7 @@ import (
 
 func TestLayoutsOfMigrations(t *testing.T) {
 	for name, layout := range map[string]struct{ applied, leftOut string }{
-		"numbers": {"1_a.up.sql 2_b.SQL 3_c.sql 9_cool_down.sql 10_d.sql", "1_a.down.sql 3_c_down.sql 4_e.go queries/5.sql"},
+		"numbers": {"1_a.up.sql 2_b.SQL 3_c.sql 9_cool_down.sql 10_d.sql", "1_a.down.sql 3_c_down.sql embed.go queries/5.sql"},
 		"Flyway": {
 			"beforeMigrate.sql V1__a.sql V1.1__b.sql V1_2__c.sql later/V1.10__d.sql V2__e.sql R__views.sql afterMigrate.sql",
 			"U1__a.sql afterClean.sql",

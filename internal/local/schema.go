@@ -2,6 +2,7 @@ package local
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"io/fs"
 	"os"
@@ -37,6 +38,8 @@ var (
 	downSuffix = lazyPattern(`(?i)[_-](down|undo|rollback)\.sql$|^(\d+[_-])(down|undo)[_-].*`)
 	removes    = lazyPattern(`(?i)\b(DROP|DELETE\s+FROM|TRUNCATE)\b`)
 
+	// goMigration matches the migrations that goose and bun compile into a program.
+	goMigration = lazyPattern(`^\d+_[^/]*\.go$`)
 	// ownFolder matches the migrations of Prisma, Diesel and Hasura, which each have a folder.
 	ownFolder = lazyPattern(`(?i)^[^/]+/(migration|up)\.sql$`)
 	// flywayName matches a versioned or baseline migration, with its prefix and its version, or a repeatable migration.
@@ -44,6 +47,9 @@ var (
 	// flywayCallback matches a callback, with its event.
 	flywayCallback = lazyPattern(`^((?:before|after)(?:Each)?(?:Migrate|Undo|Clean|Info|Validate|Baseline|Repair)[A-Za-z]*)(?:__|\.)`)
 )
+
+// ErrGoMigration says that a directory has a migration in Go. The other files alone would give another schema.
+var ErrGoMigration = errors.New("a migration in Go, which only your own program can apply")
 
 // ReadSchema reads a .sql file or a directory of migrations.
 func ReadSchema(root string) (*Schema, error) {
@@ -53,6 +59,9 @@ func ReadSchema(root string) (*Schema, error) {
 	}
 	s := &Schema{LeftOut: map[string][]string{}}
 	for _, name := range names {
+		if goMigration().MatchString(name) && !strings.HasSuffix(name, "_test.go") {
+			return nil, fmt.Errorf("%s is %w", filepath.Join(dir, name), ErrGoMigration)
+		}
 		if !strings.EqualFold(path.Ext(name), ".sql") {
 			s.leaveOut(name, "files that do not end in .sql")
 			continue

@@ -40,7 +40,17 @@ func applyScript(p *server.Process, database string, script sqlnode.Script) erro
 
 // runScript runs the statements of a script until one fails. Its error is a [*scriptError].
 func runScript(p *server.Process, c *server.Client, script sqlnode.Script) error {
-	for s := newSplitter(script.SQL); ; {
+	for _, s := range splittersOf(script) {
+		if err := runStatements(p, c, script, s); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// runStatements runs the statements that a splitter finds in a script.
+func runStatements(p *server.Process, c *server.Client, script sqlnode.Script, s *splitter) error {
+	for {
 		s.NoBackslashEscapes = c.NoBackslashEscapes()
 		begin, end, ok := s.next()
 		if !ok {

@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/hmdsefi/faultline/internal/runner/sqlnode"
 	"github.com/hmdsefi/faultline/internal/sqltext"
 )
 
@@ -12,11 +13,25 @@ type splitter struct {
 	sqltext.Scanner
 	script    string
 	delimiter string
+	isServer  bool // it knows no commands of the client, and no other delimiter
 }
 
 func newSplitter(script string) *splitter {
 	rest := strings.TrimPrefix(script, "\ufeff")
 	return &splitter{Scanner: sqltext.Scanner{Dialect: sqltext.MySQL, Rest: rest}, script: script, delimiter: ";"}
+}
+
+// splittersOf returns a splitter for each query that the script's tool sends, or else one for the whole script.
+func splittersOf(script sqlnode.Script) (all []*splitter) {
+	if script.Tool == nil {
+		return []*splitter{newSplitter(script.SQL)}
+	}
+	for _, q := range script.Tool.Queries {
+		s := newSplitter(script.SQL[:q.End])
+		s.Rest, s.isServer = script.SQL[q.Begin:q.End], true
+		all = append(all, s)
+	}
+	return all
 }
 
 var delimiterCommand = regexp.MustCompile(`^(?i:DELIMITER)[ \t]+['"]?([^\s'"]+).*`)
@@ -37,10 +52,10 @@ func (s *splitter) next() (begin, end int, ok bool) {
 			_, s.Rest, _ = strings.Cut(s.Rest, "\n")
 			continue
 		}
-		if !ok && s.readDelimiterCommand() {
+		if !ok && !s.isServer && s.readDelimiterCommand() {
 			continue
 		}
-		if !ok && s.readUseCommand() {
+		if !ok && !s.isServer && s.readUseCommand() {
 			return at, s.offset(), true
 		}
 		if token := s.Next(); !ok && !isBlank(token) {
@@ -51,6 +66,10 @@ func (s *splitter) next() (begin, end int, ok bool) {
 }
 
 func (s *splitter) readDelimiter() (found bool) {
+	if s.isServer {
+		s.Rest, found = strings.CutPrefix(s.Rest, s.delimiter)
+		return found
+	}
 	for _, delimiter := range []string{s.delimiter, `\g`, `\G`} {
 		if s.Rest, found = strings.CutPrefix(s.Rest, delimiter); found {
 			break

@@ -153,6 +153,7 @@ func TestWrongOptions(t *testing.T) {
 		`1_a.sql:4: division by zero`:                                 {Migrations: directory(t, "1_a.sql", "-- +goose NO TRANSACTION\nSELECT 1;\n\nSELECT 1/0;\nSELECT 2;")},
 		"Options.Locale must be a UTF-8 locale":                       {Locale: "xx_YY.UTF-8"},
 		`2.sql: division by zero`:                                     {Migrations: directory(t, "1.sql", "no SQL", "2.sql", "SELECT 1/0") + "/2.sql"},
+		"2_b.go is a migration in Go":                                 {Migrations: directory(t, "1_a.sql", "", "embed.go", "", "2_b.go", "")},
 		"has no .sql files to apply; ":                                {Migrations: directory(t)},
 		"no such file or directory; name a directory":                 {Migrations: "missing"},
 		"Options.Schema: COPY FROM STDIN has no input":                {Schema: "CREATE TABLE t (n int); COPY t FROM STDIN"},

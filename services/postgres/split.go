@@ -28,14 +28,28 @@ var (
 	copyEnd = regexp.MustCompile(`(?m)^\\\.\r?$`)
 )
 
-// queries returns the whole script, or its statements if it must run outside a transaction.
+// queries returns what the script's tool sends. Without a tool it returns the whole script, or its statements if it must
+// run outside a transaction.
 func (s script) queries() []query {
+	if s.Tool != nil {
+		return s.queriesOfTool()
+	}
 	list := s.statements()
 	isForPsql := slices.ContainsFunc(list, func(q query) bool { return q.rows != nil || needsPsql.MatchString(q.sql) })
 	if !isForPsql && !noTransaction.MatchString(s.SQL) {
 		return []query{{sql: s.SQL}}
 	}
 	return slices.DeleteFunc(list, func(q query) bool { return harmlessCommand.MatchString(q.sql) })
+}
+
+func (s script) queriesOfTool() (list []query) {
+	for _, q := range s.Tool.Queries {
+		list = append(list, query{sql: s.SQL[q.Begin:q.End], offset: q.Begin})
+	}
+	if !s.Tool.InTransaction {
+		return list
+	}
+	return slices.Concat([]query{{sql: "BEGIN"}}, list, []query{{sql: "COMMIT", offset: len(s.SQL)}})
 }
 
 // statements returns the statements of a script, and its commands of psql.

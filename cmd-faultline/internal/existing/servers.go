@@ -60,7 +60,9 @@ func (b *Binary) readSchema(path string) error {
 		return nil
 	}
 	schema, err := local.ReadSchema(path)
-	if err != nil {
+	if errors.Is(err, local.ErrGoMigration) {
+		return fmt.Errorf("--schema: %w; migrate in TestMain, or name a dump of the schema", err)
+	} else if err != nil {
 		return fmt.Errorf("--schema: %w; name a .sql file, or a directory of migrations", err)
 	}
 	b.leftOut, b.suite.FixedStart = schema.LeftOut, schema.HasRelativeTimes()

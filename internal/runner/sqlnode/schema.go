@@ -1,6 +1,7 @@
 package sqlnode
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"strings"
@@ -50,7 +51,9 @@ func (o Sources) read() ([]Script, error) {
 		return list, nil
 	}
 	schema, err := local.ReadSchema(o.Migrations)
-	if err != nil {
+	if errors.Is(err, local.ErrGoMigration) {
+		return nil, fmt.Errorf("Options.Migrations: %w; call your tool in Options.Migrate, or run it in a command with Job", err)
+	} else if err != nil {
 		return nil, fmt.Errorf("Options.Migrations: %w; name a directory, relative to the test's package, or use Options.Migrate", err)
 	}
 	for _, m := range schema.Migrations {

@@ -3,6 +3,7 @@ package deployment
 import (
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -25,6 +26,7 @@ var (
 // migration is a file of Options.Migrations.
 type migration struct {
 	services.Script
+	raw     string   // is the whole file
 	name    string   // is the path within the directory
 	version []uint64 // is nil if only the name identifies the file
 	title   string   // follows the version; may be empty
@@ -34,7 +36,10 @@ func readMigrations(dir string) (all []migration, _ error) {
 	scripts, err := sqlnode.Sources{Migrations: dir}.Read()
 	for _, s := range scripts {
 		name, _ := filepath.Rel(dir, s.Source) // The file is below that directory.
-		all = append(all, newMigration(s, name))
+		m := newMigration(s, name)
+		raw, _ := os.ReadFile(s.Source) // It has just been read.
+		m.raw = string(raw)
+		all = append(all, m)
 	}
 	return all, err
 }
@@ -113,6 +118,7 @@ type migrationChanges struct {
 	edited    []string // has the paths of applied files whose text has changed
 	ignored   []string // says for each file of the old release that its tool ignores it
 	conflicts []string
+	hasTool   bool // says that the tool of the old release is known
 }
 
 // migrationsBetween compares a directory of migrations with the directory of an old release.
@@ -122,12 +128,12 @@ func migrationsBetween(oldDir, dir string) (c migrationChanges, _ error) {
 	if err := errors.Join(oldErr, err); err != nil {
 		return c, err
 	}
-	t := toolOf(shipped)
+	t := toolOf(oldDir, shipped)
 	applied := slices.DeleteFunc(slices.Clone(shipped), t.ignores)
 	if len(applied) == 0 { // The tool was guessed wrongly.
 		t, applied = nil, shipped
 	}
-	c.conflicts = t.missing(dir, applied, all)
+	c.conflicts, c.hasTool = t.missing(dir, applied, all), t != nil
 	// If a release has shipped two files with one number, its tool goes by names.
 	goesByNames := slices.ContainsFunc(applied, func(m migration) bool { return slices.ContainsFunc(applied, m.isTwinOf) })
 	goesByNames = goesByNames || t != nil && t.goesByNames
@@ -147,7 +153,7 @@ func migrationsBetween(oldDir, dir string) (c migrationChanges, _ error) {
 			c.edited = append(c.edited, m.Source)
 			continue
 		case origin == nil, repeatable.MatchString(name):
-			c.pending = append(c.pending, m.Script)
+			c.pending = append(c.pending, t.scriptOf(m, applied))
 		default:
 			c.edited = append(c.edited, m.Source)
 			if t != nil && t.hasChecksums && m.version != nil && !sameLines(origin.SQL, m.SQL) {

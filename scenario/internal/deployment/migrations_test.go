@@ -60,7 +60,7 @@ func TestMigrationsBetween(t *testing.T) {
 		{"1_t=--+goose~Up", "1_t=--+goose~Up u=--+goose~Up|b;", "goose refuses"},
 		{"1_t=--+goose~Up", "1_t=--+goose~Up 2_u=a;|--+goose~Up|b;", "move all its SQL"},
 		{"1_t=--+goose~Up", "1_t=--+goose~Up 2_u=--a|--+goose~Up|b;~--c|--+goose~Down|d", "0 edited, []"},
-		{"1_t=--+goose~Up", "1_t=--+goose~Up 2_u=--+goose~Up|b|--+goose~StatementEnd", "0 edited, []"},
+		{"1_t=--+goose~Up", "1_t=--+goose~Up 2_u=--+goose~Up|--+goose~StatementBegin|b|--+goose~StatementEnd", "0 edited, []"},
 		{"1_t=--migrate:up|--migrate:down", "1_t=--migrate:up|--migrate:down 2_u=--migrate:up|b", "end its up section"},
 		{"1_t=--migrate:up|--migrate:down", "1_t=--migrate:up|--migrate:down 2_u=--migrate:down|--migrate:up|b", "end its up section"},
 		{"1_t=--migrate:up", "1_t=--migrate:up 2_u=--migrate:up|b", "0 edited, []"},
@@ -75,4 +75,62 @@ func TestMigrationsBetween(t *testing.T) {
 			t.Errorf("from %s to %s: got %s, want %s", c.old, c.now, got, c.want)
 		}
 	}
+}
+
+func TestNewFileIsSentAsByItsTool(t *testing.T) {
+	const (
+		goose, sqlMigrate, dbmate, tern = "-- +goose Up\n", "-- +migrate Up\n", "-- migrate:up\n", "\n---- create above / drop below ----"
+		index, function                 = "CREATE INDEX CONCURRENTLY ON t (n);\n", "DO $$ a; -- b\nc; $$;\n"
+	)
+	for _, c := range []struct{ name, old, now, want string }{
+		{"_t.sql", goose, goose + "a; b;\n" + index, "transaction, 2 queries"},
+		{"_t.sql", goose, "-- +goose NO TRANSACTION\n" + goose + index, "1 queries"},
+		{"_t.sql", goose, goose + function, "transaction, 2 queries"},
+		{"_t.sql", goose, goose + "-- +goose StatementBegin\n" + function + "-- +goose StatementEnd\n-- the end", "transaction, 1 queries"},
+		{"_t.sql", goose, goose + "-- +goose StatementBegin\n" + function, "give each StatementBegin"},
+		{"_t.sql", goose, goose + "-- +goose NOTRANSACTION\n" + index, "annotations that goose knows"},
+		{"_t.sql", goose, byteOrderMark + goose + "a;", "without a byte order mark"},
+		{"_t.sql", sqlMigrate, sqlMigrate + function, "transaction, 2 queries"},
+		{"_t.sql", sqlMigrate, "-- +migrate Up notransaction\n" + index + index, "2 queries"},
+		{"_t.sql", sqlMigrate, byteOrderMark + sqlMigrate + "a;", "without a byte order mark"},
+		{"_t.sql", dbmate, dbmate + index + "-- migrate:down", "transaction, 1 queries"},
+		{"_t.sql", dbmate, "-- migrate:up transaction:false\n" + index + index, "1 queries"},
+		{"_t.sql", "a;" + tern, index + tern, "transaction, 1 queries"},
+		{"_t.sql", "a;" + tern, "---- tern: disable-tx ----\n" + index + index + tern, "as by psql"},
+		{"_t.up.sql", "a;", byteOrderMark + "b;" + index, "mark, 1 queries"},
+		{"_t.up.sql", "a; -- ;\n" + index, "b;" + index, "as by psql"}, // its tool has the option x-multi-statement
+		{"_t.up.sql", "-- a;\n" + index, "b;" + index, "1 queries"},
+		{"V__t.sql", "a;", "b;" + index, "a file of its own"},
+		{"V__t.sql", "a;", index + index, "as by psql"},
+	} {
+		oldDir, dir := t.TempDir(), t.TempDir()
+		name := func(version string) string { return strings.Replace(c.name, "_", version+"_", 1) }
+		for path, text := range map[string]string{oldDir + "/" + name("1"): c.old, dir + "/" + name("1"): c.old, dir + "/" + name("2"): c.now} {
+			if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+		changes, err := migrationsBetween(oldDir, dir)
+		if err != nil || len(changes.pending) != 1 {
+			t.Fatalf("%q: %v, %+v", c.now, err, changes)
+		}
+		if got := describeSending(changes); got != c.want && (len(changes.conflicts) == 0 || !strings.Contains(got, c.want)) {
+			t.Errorf("%q after %q: got %s, want %s", c.now, c.old, got, c.want)
+		}
+	}
+}
+
+func describeSending(c migrationChanges) (text string) {
+	script := c.pending[0]
+	switch {
+	case len(c.conflicts) > 0:
+		return c.conflicts[0]
+	case script.Tool == nil:
+		return "as by psql"
+	case script.Tool.InTransaction:
+		text = "transaction, "
+	case strings.HasPrefix(script.SQL, byteOrderMark):
+		text = "mark, "
+	}
+	return fmt.Sprint(text, len(script.Tool.Queries), " queries")
 }

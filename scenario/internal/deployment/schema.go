@@ -41,7 +41,9 @@ func (d *Deployment) OldSchema(o services.Sources) (old services.Sources, pendin
 	d.Conflicts = append(d.Conflicts, changes.conflicts...)
 	if len(changes.pending) > 0 {
 		d.note("no fault strikes the files of Options.Migrations; to test your tool's recovery, run it with Command.Job")
-		d.note("not checked: how your tool splits the files of Options.Migrations into statements, such as a function without StatementBegin")
+	}
+	if len(changes.pending) > 0 && !changes.hasTool {
+		d.note("not checked: how your tool sends the files of Options.Migrations, because the tool is not recognized")
 	}
 	return old, append(pending, changes.pending...), err
 }

@@ -14,8 +14,9 @@ import (
 // tool has the rules of a migration tool for the files of its directory.
 type tool struct {
 	name string
-	// One of these matches the names or the lines that only this tool uses. The other is nil.
+	// One of these matches the names or the lines that only this tool uses, or names a file of its own.
 	signInName, signInText *regexp.Regexp
+	ownFile                string
 
 	fileName      *regexp.Regexp // the tool does not apply other files
 	example       string         // of such a name
@@ -23,6 +24,7 @@ type tool struct {
 
 	up    string     // the tool refuses a file without this line, which signInText matches; may be empty
 	rules []textRule // further rules for the text
+	sends *sending   // is nil if the tool splits a file as psql does
 
 	// isSame reports whether the tool takes a file for an applied file. It is nil if the version decides.
 	isSame func(now, old migration) bool
@@ -42,7 +44,8 @@ var tools = []tool{
 		example:       "00003_title.sql",
 		refusesOthers: true,
 		up:            "-- +goose Up",
-		rules:         []textRule{beginsWithUp, endsWithSemicolon},
+		rules:         []textRule{hasNoMark, beginsWithUp, hasKnownAnnotations, endsItsBlocks, endsWithSemicolon},
+		sends:         &sending{split: atLineEnds, noTransaction: regexp.MustCompile(`(?im)^--\s*\+goose\s*NO TRANSACTION`)},
 	},
 	{
 		name:       "dbmate",
@@ -50,7 +53,8 @@ var tools = []tool{
 		fileName:   regexp.MustCompile(`^\d+.*\.sql$`),
 		example:    "20260103_title.sql",
 		up:         "-- migrate:up",
-		rules:      []textRule{beginsWithUp, hasDownAfterUp},
+		rules:      []textRule{hasNoMark, beginsWithUp, hasDownAfterUp},
+		sends:      &sending{split: asOneQuery, noTransaction: regexp.MustCompile(`(?m)^--\s*migrate:up\b.*\btransaction:false`)},
 	},
 	{
 		name:        "sql-migrate",
@@ -58,7 +62,8 @@ var tools = []tool{
 		fileName:    regexp.MustCompile(`\.sql$`),
 		example:     "3_title.sql",
 		up:          "-- +migrate Up",
-		rules:       []textRule{endsWithSemicolon},
+		rules:       []textRule{hasNoMarkBeforeUp, endsItsBlocks, endsWithSemicolon},
+		sends:       &sending{split: atLineEnds, noTransaction: regexp.MustCompile(`(?m)^-- \+migrate Up\b.*\bnotransaction`)},
 		isSame:      migration.hasNameOf,
 		goesByNames: true,
 		needs:       func(migration, []migration, []migration) bool { return true },
@@ -68,6 +73,7 @@ var tools = []tool{
 		signInName: regexp.MustCompile(`^\d+_.*\.up\.sql$`),
 		fileName:   regexp.MustCompile(`^\d+_.*\.up\.`),
 		example:    "000003_title.up.sql",
+		sends:      &sending{split: asOneQuery, isRaw: true},
 		// The database stores only the last version.
 		needs: func(gone migration, applied, _ []migration) bool { return gone.hasVersionOf(latest(applied)) },
 	},
@@ -76,6 +82,7 @@ var tools = []tool{
 		signInName: regexp.MustCompile(`^V\d[\d._]*__`),
 		fileName:   regexp.MustCompile(`^([VB]\d+([._]\d+)*(__.*)?|R__.*|(before|after)Migrate(__.*)?)\.sql$`),
 		example:    "V3__title.sql",
+		rules:      []textRule{mixesNoStatements},
 		isSame: func(now, old migration) bool {
 			return filepath.Base(now.name) == filepath.Base(old.name) || now.hasVersionOf(old) && now.title == old.title
 		},
@@ -85,18 +92,34 @@ var tools = []tool{
 		},
 		hasChecksums: true,
 	},
+	{
+		name:       "tern",
+		signInText: regexp.MustCompile(`---- create above / drop below ----`),
+		fileName:   regexp.MustCompile(`^\d+_.+\.sql$`),
+		example:    "003_title.sql",
+		rules:      []textRule{hasNoMark},
+		sends:      &sending{split: asOneQuery, noTransaction: regexp.MustCompile(`(?m)^---- tern: disable-tx ----$`), splitsMarked: true},
+	},
+	{
+		name:     "Atlas",
+		ownFile:  "atlas.sum",
+		fileName: regexp.MustCompile(`\.sql$`),
+		example:  "20260103_title.sql",
+		sends:    &sending{split: asOneQuery, noTransaction: regexp.MustCompile(`(?m)^--\s*atlas:txmode\s+none`), splitsMarked: true},
+	},
 }
 
-// toolOf recognizes the tool of a release by most of its files. It returns nil if no tool fits.
-func toolOf(files []migration) *tool {
+// toolOf recognizes the tool of a release by most of the files in its directory. It returns nil if no tool fits.
+func toolOf(dir string, files []migration) *tool {
 	for i, t := range tools {
 		signed := 0
 		for _, m := range files {
-			if t.signInName != nil && t.signInName.MatchString(filepath.Base(m.name)) || t.signInText != nil && t.signInText.MatchString(m.SQL) {
+			text := strings.TrimPrefix(m.raw, byteOrderMark)
+			if t.signInName != nil && t.signInName.MatchString(filepath.Base(m.name)) || t.signInText != nil && t.signInText.MatchString(text) {
 				signed++
 			}
 		}
-		if 2*signed >= len(files) {
+		if 2*signed >= len(files) || t.ownFile != "" && exists(filepath.Join(dir, t.ownFile)) {
 			return &tools[i]
 		}
 	}
@@ -119,9 +142,9 @@ func (t *tool) conflict(m migration, applied []migration) string {
 		return fmt.Sprintf("%s refuses %s; name it like %s", t.name, m.Source, t.example)
 	case t.ignores(m):
 		return fmt.Sprintf("%s ignores %s; name it like %s", t.name, m.Source, t.example)
-	case t == nil || t.up == "":
+	case t == nil:
 		return ""
-	case !t.signInText.MatchString(m.SQL):
+	case t.up != "" && !t.signInText.MatchString(m.SQL):
 		return fmt.Sprintf("%s refuses %s; begin it with the line %q", t.name, m.Source, t.up)
 	}
 	for _, rule := range t.rules {

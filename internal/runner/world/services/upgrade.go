@@ -15,7 +15,18 @@ type Script struct {
 	SQL    string
 	// IsForClient says that it is a file of Options.Scripts, which users give to the server's own client.
 	IsForClient bool
+	// Tool says how its migration tool sends it. It is nil if any way that works will do.
+	Tool *Sending
 }
+
+// Sending says how a tool gives a script to the server.
+type Sending struct {
+	Queries       []Span // the server gets each at once
+	InTransaction bool   // the tool begins a transaction before the first query
+}
+
+// Span is a part of [Script.SQL], in bytes.
+type Span struct{ Begin, End int }
 
 // Refusal says that a SQL server has refused a statement.
 type Refusal struct {
