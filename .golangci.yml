@@ -34,8 +34,6 @@ linters:
   exclusions:
     generated: strict
     rules:
-      - text: "shrinktable.(Case|Table) is deprecated" # for users; the tests of this repository keep using it
-        linters: [staticcheck]
       - path: ^(cmd-faultline/internal/cli|detvet/cmd)/
         linters: [errcheck]
         text: "fmt.Fprint" # to the terminal

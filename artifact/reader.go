@@ -160,7 +160,7 @@ func (a *Artifact) scan(yield func(kernel.Record, error) bool) {
 	}
 	defer f.Close()
 	n := uint64(0)
-	for rec, err := range ScanTrace(f, a.path(name)) {
+	for rec, err := range scanTrace(f, a.path(name)) {
 		if !yield(rec, err) || err != nil {
 			return
 		}

@@ -9,11 +9,11 @@ import (
 	"github.com/hmdsefi/faultline/strictjson"
 )
 
-// ScanTrace reads a trace.jsonl one record at a time; name is the file name for errors. A record is
+// scanTrace reads a trace.jsonl one record at a time; name is the file name for errors. A record is
 // valid until the next iteration. An error names the file, the line, the field and what to do, and
 // ends the sequence. Files that an editor or a shell has saved in its own way are read as well, see
 // [strictjson.NewReader].
-func ScanTrace(r io.Reader, name string) iter.Seq2[kernel.Record, error] {
+func scanTrace(r io.Reader, name string) iter.Seq2[kernel.Record, error] {
 	format := strictjson.LineFormat{Name: traceFormat, Version: Version, MaxLine: MaxLine, MaxBytes: MaxTrace, What: "a trace", Writer: "faultline"}
 	return func(yield func(kernel.Record, error) bool) {
 		var rec kernel.Record

@@ -217,7 +217,7 @@ func (f *Fault) Text() string {
 	}
 	// A disk can overrule a crash profile, so reports tell what was lost in its place.
 	if info, _ := f.Kind.Info(); f.Profile != "" && info.Effects&(CutsPower|CutsPowerAgain) == 0 {
-		text += " (" + f.Kind.ProfileText(f.Profile) + ")"
+		text += " (" + f.Kind.profileText(f.Profile) + ")"
 	}
 	add(", ", strength)
 	add(" in ", f.File)
@@ -258,9 +258,9 @@ func (f *Fault) Strength() string {
 	return strings.Join(parts, ", ")
 }
 
-// ProfileText describes a value of [Fault.Profile] for a fault of this kind, such as
+// profileText describes a value of [Fault.Profile] for a fault of this kind, such as
 // `crash profile "ordered"`, `version "v2"` or "deliver".
-func (k Kind) ProfileText(profile string) string {
+func (k Kind) profileText(profile string) string {
 	info, _ := k.Info()
 	switch {
 	case profile == "":

@@ -6,14 +6,6 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 )
 
-// RepeatFailedCall is [Injector.FailCallAgain] for one call.
-//
-// Deprecated: Use [Injector.FailCallAgain].
-func (in *Injector) RepeatFailedCall() (disarm func()) {
-	stop := in.FailCallAgain(false)
-	return func() { stop() }
-}
-
 // FailCallAgain makes the first call that a fault has broken fail once more, the next time that its site is reached.
 // With always, every call at that site fails. disarm reports whether a call has failed.
 //

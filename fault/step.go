@@ -70,14 +70,9 @@ func byStep(visits []*visit) (groups [][]*visit) {
 	return groups
 }
 
-// RestartCleanly sends SIGTERM to the servers that some rule may restart, starts them again, and then calls done.
-// That is no fault, so it also works in the quiet phase. It reports whether there are such servers.
+// RestartSomeCleanly sends SIGTERM to the servers that some rule may restart and that include selects, starts them again,
+// and then calls done. That is no fault, so it also works in the quiet phase. It reports whether there are such servers.
 // Like [Survey], it may change in any release.
-func (in *Injector) RestartCleanly(rules Rules, done func()) bool {
-	return in.RestartSomeCleanly(rules, func(*kernel.Node) bool { return true }, done)
-}
-
-// RestartSomeCleanly is like [Injector.RestartCleanly], but restarts only the servers that include selects.
 func (in *Injector) RestartSomeCleanly(rules Rules, include func(*kernel.Node) bool, done func()) bool {
 	nodes := slices.DeleteFunc(slices.Clone(in.groups["servers"]), func(n *kernel.Node) bool {
 		mayRestart := slices.ContainsFunc(rules, func(r Rule) bool { return r.Kind.restarts() && in.reaches(r.Target, n) })
@@ -87,7 +82,7 @@ func (in *Injector) RestartSomeCleanly(rules Rules, include func(*kernel.Node) b
 	return len(nodes) > 0
 }
 
-// StopCleanly is like [Injector.RestartCleanly] for the given nodes, and leaves them down.
+// StopCleanly is like [Injector.RestartSomeCleanly] for the given nodes, and leaves them down.
 func (in *Injector) StopCleanly(nodes []*kernel.Node, done func()) {
 	running := slices.DeleteFunc(slices.Clone(nodes), func(n *kernel.Node) bool { return !n.Alive() })
 	in.stopAll(running, func(*kernel.Node) {}, done)

@@ -47,10 +47,6 @@ type Options struct {
 	// are not detected, because the test is already marked as failed. A test that leaves Seeds at 0
 	// goes on after most failures without it.
 	KeepGoing bool
-	// Guide has no effect. The pins of guided runs still reproduce.
-	//
-	// Deprecated: guided sweeps found bugs no sooner than plain sweeps. Remove it.
-	Guide bool
 	// QuietFor is the length of the quiet phase at the end of each run, when all faults are
 	// over and all nodes run. 0 means a quarter of Duration; negative means none.
 	// [World.ReadBack] makes it longer if it needs more time.

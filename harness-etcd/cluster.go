@@ -16,11 +16,6 @@ const (
 	exclusive = "locks exclude each other"
 )
 
-// Liveness was how soon all members had to serve clients after the faults.
-//
-// Deprecated: a run goes on until the members serve again, so its quiet phase can have any length.
-const Liveness = 14 * time.Second
-
 // Test runs clusters under random faults, one for each seed.
 func Test(t *testing.T) {
 	t.Helper()

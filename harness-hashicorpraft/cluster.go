@@ -15,11 +15,6 @@ const (
 	transferred = "a leadership transfer reaches its target"
 )
 
-// Liveness was how soon all members had to catch up after the faults.
-//
-// Deprecated: a run goes on until the members have caught up, so its quiet phase can have any length.
-const Liveness = 14 * time.Second
-
 // Test searches clusters under faults, with other settings for each seed. It fails if an acknowledged
 // write is lost, a client sees what it must not, state machines differ, or a member does not
 // come back after a crash.

@@ -111,7 +111,7 @@ func TestNoAllocations(t *testing.T) {
 			if events := (s.Event() - first) / 6; events < 300 {
 				t.Fatalf("only %d events in each part", events)
 			}
-			// A list may still grow: checkpoints, or a bucket of the queue that
+			// A list may still grow: a bucket of the queue that
 			// has not been used before.
 			if allocs > 2 {
 				t.Errorf("%v allocations in a part", allocs)

@@ -95,7 +95,7 @@
 // # Trace
 //
 // What happens is written as typed records, hashed with SHA-256 as it comes.
-// The hash and its checkpoints are kept at [LevelHash], and memory does not
+// Only the hash is kept at [LevelHash], and memory does not
 // grow with the length of the run; every record is kept at [LevelFull], up to
 // 1 GiB. The hash is the same at both. Each record has its event, and each
 // event the event that scheduled it, its cause.

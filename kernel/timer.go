@@ -27,14 +27,14 @@ type Timer struct {
 }
 
 // NewTimer returns a stopped timer that calls the node's [Handler.Timer].
-func (n *Node) NewTimer() *Timer { return n.NewTimerEvent(nil) }
+func (n *Node) NewTimer() *Timer { return n.newTimer(nil) }
 
 // NewTimerFunc returns a stopped timer that calls f.
-func (n *Node) NewTimerFunc(f func()) *Timer { return n.NewTimerEvent(Func(f)) }
+func (n *Node) NewTimerFunc(f func()) *Timer { return n.newTimer(Func(f)) }
 
-// NewTimerEvent returns a stopped timer that fires ev, or the node's
+// newTimer returns a stopped timer that fires ev, or the node's
 // [Handler.Timer] when ev is nil.
-func (n *Node) NewTimerEvent(ev Event) *Timer {
+func (n *Node) newTimer(ev Event) *Timer {
 	return &Timer{sim: n.sim, node: n, ev: ev, boot: n.boot}
 }
 

@@ -11,7 +11,7 @@ import (
 type Level uint8
 
 const (
-	// LevelHash keeps the hash and its checkpoints only: memory does not grow
+	// LevelHash keeps only the hash: memory does not grow
 	// with the length of the run.
 	LevelHash Level = iota
 	// LevelFull also keeps every record, see [Sim.Records].
@@ -63,28 +63,25 @@ const (
 
 // tracer encodes and hashes the records of a run.
 type tracer struct {
-	sim      *Sim
-	level    Level
-	off      bool   // nothing is written: LevelOff, or the run is closed
-	buf      []byte // its first used bytes are encoded, not yet hashed
-	used     int
-	batch    int    // settle is due when used reaches it: hashBatch, or 0 with Config.Wrote
-	kept     []byte // everything, at LevelFull
-	limit    int    // of kept
-	cut      bool   // kept has reached its limit
-	sum      hash.Hash
-	room     []byte // for digests
-	syms     map[string]Sym
-	names    []string
-	forms    []*Form
-	records  uint64
-	last     moment // of the last record
-	open     opened // the record being written
-	marks    []Checkpoint
-	interval uint64 // records between checkpoints
-	due      uint64 // record at which the next checkpoint is taken
-	notes    []note // texts of records, in the records' order
-	noted    int    // bytes of them
+	sim     *Sim
+	level   Level
+	off     bool   // nothing is written: LevelOff, or the run is closed
+	buf     []byte // its first used bytes are encoded, not yet hashed
+	used    int
+	batch   int    // settle is due when used reaches it: hashBatch, or 0 with Config.Wrote
+	kept    []byte // everything, at LevelFull
+	limit   int    // of kept
+	cut     bool   // kept has reached its limit
+	sum     hash.Hash
+	room    []byte // for digests
+	syms    map[string]Sym
+	names   []string
+	forms   []*Form
+	records uint64
+	last    moment // of the last record
+	open    opened // the record being written
+	notes   []note // texts of records, in the records' order
+	noted   int    // bytes of them
 }
 
 // opened is a record that is being written.
@@ -105,19 +102,10 @@ type moment struct {
 }
 
 const (
-	hashBatch    = 4096
-	markInterval = 4096
-	maxMarks     = 1024
-	usualSyms    = 192 // the simulator defines about so many symbols before a run with programs begins
-	maxKept      = 1 << 30
+	hashBatch = 4096
+	usualSyms = 192 // the simulator defines about so many symbols before a run with programs begins
+	maxKept   = 1 << 30
 )
-
-// Checkpoint is the state of the trace hash after a number of records. Two
-// runs that agree at a checkpoint agree on every record before it.
-type Checkpoint struct {
-	Records uint64 // how many records it covers
-	Digest  uint64 // first eight bytes of the SHA-256 of the trace so far
-}
 
 func (t *tracer) init(s *Sim, level Level) {
 	t.sim, t.level, t.sum, t.syms = s, level, sha256.New(), make(map[string]Sym, usualSyms)
@@ -128,7 +116,7 @@ func (t *tracer) init(s *Sim, level Level) {
 	}
 	t.open.start = -1
 	t.buf = make([]byte, 2*hashBatch)
-	t.interval, t.due, t.limit = markInterval, markInterval, maxKept
+	t.limit = maxKept
 }
 
 // Sym interns a string. The first use of a string becomes part of the trace,
@@ -315,18 +303,15 @@ func (e Emit) Done() {
 // wrote counts a record that is complete.
 func (t *tracer) wrote() {
 	t.records++
-	if t.used >= t.batch || t.records == t.due {
+	if t.used >= t.batch {
 		t.settle()
 	}
 }
 
-// settle hashes a full buffer, takes a checkpoint that is due, and calls Config.Wrote.
+// settle hashes a full buffer and calls Config.Wrote.
 func (t *tracer) settle() {
 	if t.used >= hashBatch {
 		t.flush()
-	}
-	if t.records == t.due {
-		t.mark()
 	}
 	if t.sim.cfg.Wrote != nil {
 		t.sim.cfg.Wrote()
@@ -358,25 +343,6 @@ func (t *tracer) flush() {
 	t.used = 0
 }
 
-// mark takes a checkpoint. When there are too many, every other one goes and
-// the interval doubles.
-func (t *tracer) mark() {
-	t.flush()
-	sum := t.digest()
-	if t.marks == nil {
-		t.marks = make([]Checkpoint, 0, maxMarks) // at once, so that memory does not grow with the run
-	}
-	t.marks = append(t.marks, Checkpoint{t.records, binary.BigEndian.Uint64(sum[:])})
-	if len(t.marks) == maxMarks {
-		for i := range maxMarks / 2 {
-			t.marks[i] = t.marks[2*i+1]
-		}
-		t.marks = t.marks[:maxMarks/2]
-		t.interval *= 2
-	}
-	t.due += t.interval
-}
-
 // Hash returns the SHA-256 of the trace so far.
 func (s *Sim) Hash() [32]byte {
 	s.trace.flush()
@@ -387,10 +353,6 @@ func (t *tracer) digest() [sha256.Size]byte {
 	t.room = t.sum.Sum(t.room[:0])
 	return [sha256.Size]byte(t.room)
 }
-
-// Checkpoints returns the checkpoints taken so far. Their number is bounded: they grow sparser in a
-// long run.
-func (s *Sim) Checkpoints() []Checkpoint { return s.trace.marks }
 
 // RecordCount returns the number of records written so far.
 func (s *Sim) RecordCount() uint64 { return s.trace.records }

@@ -243,41 +243,12 @@ func TestHashIsTheSameAtAllLevels(t *testing.T) {
 	defer b.Close()
 	want(t, "hash", a.Hash(), b.Hash())
 	want(t, "hash of what is kept", b.Hash(), sha256.Sum256(b.trace.kept))
-	if !reflect.DeepEqual(a.Checkpoints(), b.Checkpoints()) || len(a.Checkpoints()) == 0 {
-		t.Errorf("checkpoints are %v and %v", a.Checkpoints(), b.Checkpoints())
-	}
 	want(t, "kept at LevelHash", len(a.trace.kept), 0)
 	off := New(Config{Level: LevelOff})
 	off.Log("x", Str("key", "v"))
 	off.Emit(off.Sym("x")).Int(1, 1).Uint(1, 1).Dur(1, 1).Bool(1, true).Str(1, "").Sym(1, 1).Hash(1, 1).On(nil).Done()
 	want(t, "hash at LevelOff", off.Hash(), sha256.Sum256(nil))
 	want(t, "records at LevelOff", off.RecordCount(), 0)
-}
-
-// TestCheckpoints: their number is bounded, each is the digest of the records
-// before it, and a longer run has the checkpoints of a shorter one, thinned.
-func TestCheckpoints(t *testing.T) {
-	s := New(Config{Level: LevelFull})
-	s.trace.interval, s.trace.due = 4, 4 // as 4,096, but quick
-	ends := map[uint64]int{}             // bytes of trace after that many records
-	for i := range 20_000 {
-		s.Log("x", Int("i", int64(i)))
-		s.trace.flush()
-		ends[s.RecordCount()] = len(s.trace.kept)
-		if n := len(s.Checkpoints()); n >= maxMarks {
-			t.Fatalf("%d checkpoints after %d records", n, i)
-		}
-	}
-	marks := s.Checkpoints()
-	if len(marks) < maxMarks/2-1 {
-		t.Errorf("only %d checkpoints are left", len(marks))
-	}
-	step := marks[1].Records - marks[0].Records
-	for i, m := range marks {
-		want(t, "records", m.Records, uint64(i+1)*step)
-		sum := sha256.Sum256(s.trace.kept[:ends[m.Records]])
-		want(t, "digest", m.Digest, binary.BigEndian.Uint64(sum[:]))
-	}
 }
 
 func TestAbandonedRecord(t *testing.T) {

@@ -4,7 +4,6 @@
 //
 //	GOWORK=off go run -C scripts ./houserules   the rules of the code, as a test
 //	GOWORK=off go run -C scripts ./consumers    each module as its users get it
-//	GOWORK=off go run -C scripts ./compat       programs and files of an earlier commit
 //	GOWORK=off go run -C scripts ./pairs        the performance gates
 //	GOWORK=off go run -C scripts ./shrinks      shrinking finishes for the planted bugs
 //	GOWORK=off go run -C scripts ./golden       regenerate, or -check, the goldens

@@ -153,9 +153,6 @@ func (v *Volume) FailSync(f FailSync) (*Effect, error) {
 	return v.d.failing(syncFault, f.Mode, f.Fail)
 }
 
-// FailWrites is [Volume.FailWritesAs] with WriteError.
-func (v *Volume) FailWrites(f Fail) (*Effect, error) { return v.FailWritesAs(WriteError, f) }
-
 // FailReads makes reads fail with syscall.EIO.
 func (v *Volume) FailReads(f Fail) (*Effect, error) { return v.d.failing(readFault, 1, f) }
 

@@ -225,7 +225,7 @@ func TestFailWritesAndReads(t *testing.T) {
 	b := plain(t)
 	f := b.create("a")
 	b.put(f, "x")
-	w, err := b.v.FailWrites(simdisk.Fail{Times: 1})
+	w, err := b.v.FailWritesAs(simdisk.WriteError, simdisk.Fail{Times: 1})
 	b.ok(err)
 	_, err = f.Append([]byte("y"))
 	wantIO(t, err)

@@ -45,7 +45,7 @@ func golden(t *testing.T, name, got string) {
 func goldenRun(t *testing.T, seed uint64) *bench {
 	b := newBench(t, kernel.Config{Seed: seed, Level: kernel.LevelFull}, simdisk.Config{SectorSize: 64, Capacity: 60_000})
 	b.failSync(simdisk.FailSync{Fail: simdisk.Fail{PPM: 100_000}, Mode: simdisk.FailMode(1 + seed%2)})
-	_, err := b.v.FailWrites(simdisk.Fail{PPM: 20_000})
+	_, err := b.v.FailWritesAs(simdisk.WriteError, simdisk.Fail{PPM: 20_000})
 	b.ok(err)
 	_, err = b.v.FailReads(simdisk.Fail{PPM: 20_000})
 	b.ok(err)

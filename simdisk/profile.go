@@ -1,10 +1,6 @@
 package simdisk
 
-import (
-	"fmt"
-	"slices"
-	"strings"
-)
+import "fmt"
 
 // Profile says which of the pending operations a power loss leaves. By the
 // states that they can produce:
@@ -64,14 +60,6 @@ func (p Profile) String() string {
 		return fmt.Sprintf("Profile(%d)", uint8(p))
 	}
 	return profileNames[p]
-}
-
-// ParseProfile reads what [Profile.String] writes. The error lists the names.
-func ParseProfile(name string) (Profile, error) {
-	if i := slices.Index(profileNames[:], name); i >= 0 {
-		return Profile(i), nil
-	}
-	return 0, fmt.Errorf("simdisk: crash profile is %q; use %s", name, strings.Join(profileNames[:], ", "))
 }
 
 // SetCrashProfile says what the power losses from now on leave. The error

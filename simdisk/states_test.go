@@ -140,9 +140,6 @@ func TestCrashStatesRefuses(t *testing.T) {
 	if _, _, err := b.v.CrashStates(simdisk.Torn, -1); err == nil || err.Error() != "simdisk: CrashStates limit is -1; use 1 or more, or 0 for 1000" {
 		t.Error(err)
 	}
-	if _, err := simdisk.ParseProfile("wild"); err == nil || !strings.Contains(err.Error(), `"wild"; use drawn, lose-all`) {
-		t.Error(err)
-	}
 	if _, err := simdisk.NewVolume(simdisk.Config{Capacity: -1}); err == nil {
 		t.Error("a negative capacity was taken")
 	}

@@ -257,11 +257,6 @@ func (r *Runtime) close() {
 	running, silentTest = nil, false
 }
 
-// MustRepeat returns false.
-//
-// Deprecated: Programs never share a variable by mistake, so every run counts.
-func (r *Runtime) MustRepeat() bool { return false }
-
 // Typical CPU times, for [Runtime.Work].
 const (
 	turnWork    = 3 * time.Microsecond

@@ -10,10 +10,7 @@ import (
 )
 
 // Story returns the [StorySteps] of a run as [StoryLines].
-func Story(a *artifact.Artifact) []string { return StoryWith(a, StoryOptions{}) }
-
-// StoryWith is [Story] with options.
-func StoryWith(a *artifact.Artifact, o StoryOptions) []string { return draw.Lines(StorySteps(a, o)) }
+func Story(a *artifact.Artifact) []string { return draw.Lines(StorySteps(a, StoryOptions{})) }
 
 // StoryOptions is what else is known of a run when its story is told.
 type StoryOptions struct {

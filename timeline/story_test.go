@@ -158,7 +158,7 @@ func TestStoryDoesNotGuessFaults(t *testing.T) {
 	story := l.story("", "it never starts")
 	has(t, story, "18 faults fired", "stream-reset on db: resets 1 connection with app; 9 times", "app logs: migration: port 4000: connection reset [9 times",
 		"app exits with code 1 [9 times", "!slow-disk", "!killed", "!probably")
-	kept := timeline.StoryWith(l.artifact("", "it never starts"), timeline.StoryOptions{Kept: []string{"slow3"}})
+	kept := timeline.StoryLines(timeline.StorySteps(l.artifact("", "it never starts"), timeline.StoryOptions{Kept: []string{"slow3"}}))
 	has(t, words(kept), "slow-disk on other, also in the shrunk run")
 }
 
@@ -202,7 +202,7 @@ func TestStoryTellsFatesWithoutFaults(t *testing.T) {
 			l.say("n2", "net/deliver", vote[:4]...)
 		}
 	}
-	story := timeline.StoryWith(l.artifact("", "m"), timeline.StoryOptions{Decisions: []timeline.Decision{{Text: "write 2 survives"}}})
+	story := timeline.StoryLines(timeline.StorySteps(l.artifact("", "m"), timeline.StoryOptions{Decisions: []timeline.Decision{{Text: "write 2 survives"}}}))
 	has(t, words(story), "n1 → n2 vote [lost]", "write 2 survives", "n1 → n2 vote |", "vote [a duplicate]")
 }
 

@@ -20,7 +20,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with:
-          fetch-depth: 0 # the lanes lint and compat compare with an earlier commit
+          fetch-depth: 0 # the lanes lint and pairs compare with an earlier commit
       - uses: actions/setup-go@v7
         with:
           go-version: "1.26"

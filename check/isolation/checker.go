@@ -120,9 +120,9 @@ func (c Checker) run(ops iter.Seq[*history.Operation]) (*Result, error) {
 // Holds reports whether nothing was found that a level forbids.
 func (r *Result) Holds(l Level) bool { return len(r.against(l)) == 0 }
 
-// Satisfied returns the levels that are neither violated nor undecided, with
+// satisfied returns the levels that are neither violated nor undecided, with
 // weaker levels first.
-func (r *Result) Satisfied() []Level {
+func (r *Result) satisfied() []Level {
 	var out []Level
 	for _, l := range Levels() {
 		if r.Holds(l) && !slices.Contains(r.Undecided, l) {
@@ -133,7 +133,7 @@ func (r *Result) Satisfied() []Level {
 }
 
 func (r *Result) against(l Level) []Found {
-	return slices.DeleteFunc(slices.Clone(r.Found), func(f Found) bool { return !l.Forbids(f.Kind) })
+	return slices.DeleteFunc(slices.Clone(r.Found), func(f Found) bool { return !l.forbids(f.Kind) })
 }
 
 // Violation is the error for a history that shows what its level forbids.
@@ -150,7 +150,7 @@ func (v *Violation) Error() string {
 	for i := range against[1:] {
 		fmt.Fprintf(&b, "\nand %s", &against[i+1])
 	}
-	if left := v.Satisfied(); len(left) > 0 {
+	if left := v.satisfied(); len(left) > 0 {
 		names := make([]string, len(left))
 		for i, l := range left {
 			names[i] = string(l)

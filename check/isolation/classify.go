@@ -141,18 +141,18 @@ func (a *analysis) note(k Kind, s []step) {
 // adds reports whether a kind would tell more about the levels than what was
 // found so far.
 func (a *analysis) adds(k Kind) bool {
-	return slices.ContainsFunc(Levels(), func(l Level) bool { return l.Forbids(k) && a.holds(l) })
+	return slices.ContainsFunc(Levels(), func(l Level) bool { return l.forbids(k) && a.holds(l) })
 }
 
 // holds reports that nothing was found that a level forbids.
 func (a *analysis) holds(l Level) bool {
 	for anomaly := range a.found {
-		if l.Forbids(Kind{anomaly, Plain}) {
+		if l.forbids(Kind{anomaly, Plain}) {
 			return false
 		}
 	}
 	for k := range a.cycles {
-		if l.Forbids(k) {
+		if l.forbids(k) {
 			return false
 		}
 	}

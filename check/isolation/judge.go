@@ -112,8 +112,8 @@ func (a *analysis) refute(l Level, s *solver) {
 func (a *analysis) nameFor(l Level, order Order, first Anomaly) (Kind, bool) {
 	for _, anomaly := range []Anomaly{first, GSingle, GNonadjacent, G2Item} {
 		k := Kind{anomaly, order}
-		if l.Forbids(k) && !slices.ContainsFunc(Levels(), func(other Level) bool {
-			return !other.implies(l) && other.Forbids(k) && a.holds(other)
+		if l.forbids(k) && !slices.ContainsFunc(Levels(), func(other Level) bool {
+			return !other.implies(l) && other.forbids(k) && a.holds(other)
 		}) {
 			return k, true
 		}

@@ -38,8 +38,8 @@ func Levels() []Level {
 // otherwise an error of type [*Violation]. See [Checker].
 func (l Level) Check(ops iter.Seq[*history.Operation]) error { return Checker{Level: l}.Check(ops) }
 
-// Forbids reports whether a store of the level must not show an anomaly.
-func (l Level) Forbids(a Kind) bool {
+// forbids reports whether a store of the level must not show an anomaly.
+func (l Level) forbids(a Kind) bool {
 	plain, order := l.plain()
 	return slices.Contains(forbidden(plain), a.Anomaly) && a.Order <= order
 }

@@ -14,12 +14,8 @@ import (
 
 const goVersion = "1.26.0"
 
-// outside lists the modules that go.work leaves out on purpose: the scripts, and the empty modules that only
-// keep older go.mod files working.
-var outside = []string{
-	"scripts",
-	"internal/gotest", "internal/report", "internal/run", "internal/shrinker", "internal/sweep",
-}
+// outside is the module that go.work leaves out, so that its dependencies reach nobody.
+const outside = "scripts"
 
 // checkModules holds go.work, each go.mod and each go.sum to the form that a
 // consumer can use.
@@ -72,7 +68,7 @@ func checkWork(w *workspace.Workspace, r *report) {
 
 func checkGoMod(w *workspace.Workspace, name string, r *report) {
 	folder := path.Dir(name)
-	if !w.Has(folder) && !slices.Contains(outside, folder) {
+	if !w.Has(folder) && folder != outside {
 		r.add(name, 0, "go-mod", "module %s is missing from go.work, so no workspace command sees it: add it to use and replace", folder)
 	}
 	data, err := os.ReadFile(filepath.Join(w.Root, name))

@@ -129,7 +129,7 @@ var table = map[string]moduleRule{
 		tests:    []string{"go.yaml.in/yaml/v3"},
 	},
 	"scripts": {
-		external: []string{"golang.org/x/mod", "golang.org/x/tools", "golang.org/x/exp", "github.com/evanw/esbuild"},
+		external: []string{"golang.org/x/mod", "golang.org/x/tools", "github.com/evanw/esbuild"},
 	},
 }
 

@@ -11,7 +11,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -80,30 +79,6 @@ func Continue(t *testing.T, simulated bool) {
 	}
 	continueIn(t, binary)
 }
-
-// InParallel runs t as a parallel test in a child process of this binary, and ends t with the child's
-// result. In the child it returns, and t must then call [Continue].
-//
-// Deprecated: faultline test no longer relays its tests. Use [Rerun].
-func InParallel(t *testing.T) {
-	t.Helper()
-	if isChild {
-		return
-	}
-	self, err := os.Executable()
-	if err != nil {
-		t.Fatalf("faultline: %v", err)
-	}
-	t.Parallel()
-	if parallelFailed.Load() && flagValue("failfast") == "true" { // package testing looks only before t.Parallel
-		t.Skip("an earlier test has failed")
-	}
-	defer func() { parallelFailed.CompareAndSwap(false, t.Failed()) }()
-	continueIn(t, self)
-}
-
-// parallelFailed says that a test of InParallel has failed.
-var parallelFailed atomic.Bool //faultline:allow package-var it changes no run, and is about the whole process
 
 // Unsupported returns an error if the Go release here cannot build a binary with the simulated
 // runtime and no other one is allowed or to be had, or if the default launcher cannot run the

@@ -116,7 +116,7 @@ func TestSetupErrors(t *testing.T) {
 	for want, setup := range map[string]func(w *faultline.World){
 		"main.go:3:15: undefined: missing":    func(w *faultline.World) { w.Command("a", "./testdata/broken") },
 		"directory not found":                 func(w *faultline.World) { w.Command("a", "./absent") },
-		"is package shrinktable; name a main": func(w *faultline.World) { w.Command("a", "../shrinktable") },
+		"is package shrinktable; name a main": func(w *faultline.World) { w.Command("a", "../../shrinktable") },
 		"//faultline:command ./nowhere":       func(w *faultline.World) { w.Command("a", computed) },
 		"must follow the @":                   func(w *faultline.World) { w.Command("a", "./testdata/broken@") },
 		"write NAME=value":                    func(w *faultline.World) { w.Command("a", hello).Env("COLOR") },

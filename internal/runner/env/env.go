@@ -182,7 +182,6 @@ func (e *Settings) variables() []variable {
 		{"SHRINK_DIR", "the path of an artifact directory", into(&e.ShrinkDir, anyText)},
 		{"FROM", "a number of seeds from 0 to 100000000", optional(&e.From, within(strconv.Atoi, 0, MaxSeeds))},
 		{"KEEP_GOING", "1 or 0", optional(&e.KeepGoing, parseSwitch)},
-		{"GUIDE", "1 or 0", into(new(bool), parseSwitch)}, // it is deprecated, and has no effect
 		{"PARALLEL", "a number from 1 to 64", into(&e.Parallel, within(strconv.Atoi, 1, 64))},
 		{"SHARD", "k/n with k from 0 to n-1 and n up to 1048576, such as 0/4", func(v string) (err error) {
 			e.Shard, e.Shards, err = parseShard(v)

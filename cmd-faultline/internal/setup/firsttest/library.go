@@ -40,9 +40,6 @@ func (w *Writer) require() (err error) {
 
 // requireScenarios adds the module scenario at the version of the other modules. go mod tidy would take the latest.
 func (w *Writer) requireScenarios() error {
-	if w.lacksScenarios {
-		return nil
-	}
 	_, err := w.Run(w.TestDir, "go", "get", ModulePrefix+"scenario@"+w.version)
 	return err
 }
@@ -66,7 +63,6 @@ func (w *Writer) replace(from string) (version string, err error) {
 	if err != nil {
 		return "", fmt.Errorf("%s is no clone of faultline: %w", from, err)
 	}
-	w.lacksScenarios = !slices.Contains(modules, "scenario")
 	edit := []string{"mod", "edit"}
 	for _, name := range modules {
 		edit = append(edit, "-replace="+ModulePrefix+name+"="+w.FromTest(filepath.Join(copied, name)))

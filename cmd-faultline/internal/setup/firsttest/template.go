@@ -40,12 +40,9 @@ func (w *Writer) WriteTemplate(name, text string) (string, error) {
 }
 
 // view is a deployment with the methods that templates call.
-type view struct {
-	*deployment.Deployment
-	HasScenarios bool // the library has the module scenario
-}
+type view struct{ *deployment.Deployment }
 
-func (w *Writer) view() view { return view{w.Deployment, !w.lacksScenarios} }
+func (w *Writer) view() view { return view{w.Deployment} }
 
 // UsesHTTP reports whether the test has an HTTP client.
 func (v view) UsesHTTP() bool {

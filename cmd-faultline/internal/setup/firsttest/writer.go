@@ -38,8 +38,7 @@ type Writer struct {
 	inWorkspace bool // the test still needs its go.work
 	hasCopied   bool // this run has made the copy of the library
 
-	version        string // of the library, once the test's module requires it
-	lacksScenarios bool   // the library is older than the module scenario
+	version string // of the library, once the test's module requires it
 }
 
 // NewWriter returns a writer that takes the library from a version, a clone or a git URL.

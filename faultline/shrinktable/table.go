@@ -139,7 +139,7 @@ func (tab Table) measureSeeds(t *testing.T, seeds int, cases ...Case) {
 		t.Run(c.Name, func(t *testing.T) {
 			for n := range seeds {
 				r, left := c.measure(t, n)
-				t.Logf("%d faults are left after %s seconds; the script has %d\n%s", faultsLeft(r), r["seconds"], len(c.script()), left)
+				t.Logf("%d faults are left after %s seconds; the script has %d\n%s", faultsLeft(r), r["seconds"], len(c.Scripted), left)
 			}
 		})
 	}

@@ -26,10 +26,6 @@ type Case struct {
 	// none if it takes none. A row is written if they break its check in one of the
 	// first hundred seeds.
 	Scripted []fault.Fault
-	// ByHand is used if Scripted is nil.
-	//
-	// Deprecated: Use Scripted.
-	ByHand []fault.Fault
 	// Restarts adds a check with World.Restarts. It counts only for how many seeds it
 	// takes to find the bug. It may be nil.
 	Restarts func(w *faultline.World)
@@ -94,7 +90,7 @@ func (c Case) measure(t *testing.T, after int) (row, string) {
 	before, all := entries(whole.Schedule)
 	rest, left := entries(small.Schedule)
 	return row{
-		"bug": c.Name, "check": whole.Failure.Check, "before": before, "after": rest, "scripted": fmt.Sprint(len(c.script())),
+		"bug": c.Name, "check": whole.Failure.Check, "before": before, "after": rest, "scripted": fmt.Sprint(len(c.Scripted)),
 		"removed": fmt.Sprintf("%.1f %%", 100-100*left/max(all, 1)), "runs": fmt.Sprint(small.Runs), "seconds": fmt.Sprintf("%.1f", small.Took.Seconds()),
 	}, small.Text
 }
@@ -114,21 +110,6 @@ func (c Case) ProveScript(t *testing.T) {
 	}
 }
 
-// ProveByHand calls [Case.ProveScript].
-//
-// Deprecated: Use ProveScript.
-func (c Case) ProveByHand(t *testing.T) {
-	t.Helper()
-	c.ProveScript(t)
-}
-
-func (c Case) script() []fault.Fault {
-	if c.Scripted == nil {
-		return c.ByHand
-	}
-	return c.Scripted
-}
-
 // proveScript returns an error unless the scripted faults break that check in one of
 // the first seeds.
 func (c Case) proveScript(t *testing.T, check string) error {
@@ -137,18 +118,18 @@ func (c Case) proveScript(t *testing.T, check string) error {
 	for n := range uint64(seeds) {
 		out, err := faultline.Once(c.Options, c.seed(t, "by hand", n), func(w *faultline.World) {
 			c.Setup(w, false)
-			w.Script(c.script()...)
+			w.Script(c.Scripted...)
 		})
 		switch {
 		case err != nil:
 			return err
 		case out.Failure == nil:
 		case out.Failure.Check == check:
-			t.Logf("%d scripted faults, seed number %d: %v", len(c.script()), n+1, out.Failure)
+			t.Logf("%d scripted faults, seed number %d: %v", len(c.Scripted), n+1, out.Failure)
 			return nil
 		default:
 			others[out.Failure.Check]++
 		}
 	}
-	return fmt.Errorf("%s: %d scripted faults do not break %q in %d seeds; they break %v", c.Name, len(c.script()), check, seeds, others)
+	return fmt.Errorf("%s: %d scripted faults do not break %q in %d seeds; they break %v", c.Name, len(c.Scripted), check, seeds, others)
 }

@@ -3,6 +3,6 @@
 // left against the shortest script of faults that a model wrote for the bug. The rows of
 // its [Table] stay in a Markdown page.
 //
-// It is for tests of systems that have bugs to be planted, and for whoever
-// changes the shrinking.
+// It serves the examples and harnesses of this repository, and may change in any release. Use [faultline.Shrink] to
+// shrink a schedule in a test of your own.
 package shrinktable
