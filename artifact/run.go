@@ -19,10 +19,9 @@ import (
 type Run struct {
 	Seed     uint64
 	Branches []kernel.Branch // in the order of time
-	// Sites is the rest of the name of a run with faults at call sites, such as "calls:kill.3fa2c1.7". It has the
-	// phase of the run and the IDs of its faults, see [fault.Trial]. A run of the search of failovers has all of its
-	// faults here, such as "failover.7200.14_cut.0.3100000.2200".
-	Sites string
+	// Experiment is the rest of the name of a run that a systematic search has made, such as "calls:kill.3fa2c1.7".
+	// Only that search knows what it means. It has letters, digits and the characters . : _ and -.
+	Experiment string
 }
 
 // RunOf names the run that a schedule was recorded in.
@@ -35,15 +34,15 @@ func (r Run) String() string {
 	for _, b := range r.Branches {
 		text += fmt.Sprintf("@%v+%v", b.At.Sub(0), Hex64(b.Seed))
 	}
-	if r.Sites != "" {
-		text += ":" + r.Sites
+	if r.Experiment != "" {
+		text += ":" + r.Experiment
 	}
 	return text
 }
 
 // Guided returns the full name of a run, or "" if the seed alone identifies the run.
 func (r Run) Guided() string {
-	if len(r.Branches) == 0 && r.Sites == "" {
+	if len(r.Branches) == 0 && r.Experiment == "" {
 		return ""
 	}
 	return r.String()
@@ -67,23 +66,21 @@ func (r Run) Last() uint64 {
 	return r.Seed
 }
 
-var sitesName = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`^((calls|start-up)(:[a-z-]+\.[0-9a-f]{6}\.[0-9]+)*|race\.[0-9a-f]{8}\.[0-9]{1,9}|` +
-		`failover\.[0-9]{1,12}\.[0-9]{1,12}(\.stalls)?(_[a-z-]+\.[0-9]{1,4}\.[0-9]{1,15}\.[0-9]{1,12}(\.send|\.sync)?)*)$`)
-})
+// experimentName keeps a name safe for a command line and for the name of a subtest.
+var experimentName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\w.:-]+$`) })
 
 // ParseRun reads what [Run.String] has written. Seeds can be in decimal, too.
 func ParseRun(text string) (Run, error) {
-	text, sites, hasSites := strings.Cut(text, ":")
-	if hasSites && !sitesName().MatchString(sites) {
-		return Run{}, fmt.Errorf("%q names no faults at call sites; write it like 0x1:calls:kill.3fa2c1.7", sites)
+	text, experiment, hasExperiment := strings.Cut(text, ":")
+	if hasExperiment && !experimentName().MatchString(experiment) {
+		return Run{}, fmt.Errorf("%q cannot follow a seed; copy the whole name of the run from its replay command", experiment)
 	}
 	parts := strings.Split(text, "@")
 	seed, err := parseSeed(parts[0])
 	if err != nil {
 		return Run{}, err
 	}
-	r, last := Run{Seed: seed, Sites: sites}, time.Duration(0)
+	r, last := Run{Seed: seed, Experiment: experiment}, time.Duration(0)
 	for _, part := range parts[1:] {
 		moment, next, _ := strings.Cut(part, "+")
 		at, err := time.ParseDuration(moment)

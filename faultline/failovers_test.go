@@ -179,11 +179,11 @@ func TestFailoversKeepAWrittenLimit(t *testing.T) {
 // TestShortenedRunIsNoFalseAlarm: a check may rely on Options.Duration, although the search ends most runs early.
 func TestShortenedRunIsNoFalseAlarm(t *testing.T) {
 	for _, name := range []string{"failover-counts", "failover-setup"} {
-		if o := runScenario(t, name); o.failed || !strings.Contains(o.text, "failed in a failover that the search had shortened") {
+		if o := runScenario(t, name); o.failed || !strings.Contains(o.text, "failed in a run that the search had shortened") {
 			t.Errorf("%s fails, or has no note:\n%s", name, o.text)
 		}
 	}
-	runScenario(t, "failover-fatal").wants(t, "the search of failovers has shortened this run", "return an error")
+	runScenario(t, "failover-fatal").wants(t, "the search has shortened this run", "return an error")
 }
 
 func TestFailoversLeaveAStoppedServerDown(t *testing.T) {

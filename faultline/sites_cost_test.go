@@ -11,6 +11,7 @@ import (
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/cputime"
 	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/searches/sites"
 )
 
 // TestCostOfSiteRuns compares the CPU time of the search's runs with that of random seeds. It is no benchmark
@@ -24,13 +25,13 @@ func TestCostOfSiteRuns(t *testing.T) {
 	lab := newSiteLab(t, Options{}, frontAndBack(witness{}, 20*time.Millisecond, fault.Default()))
 	trials := lab.trials(run.WorkPhase)
 	known := distinct(trials, func(t fault.Trial) string { return t.Site })
-	withoutFaults := lab.execute(run.Config{Seed: 1, Silent: true, Sites: &run.AtSites{Phase: run.WorkPhase}}, time.Time{}).System.Schedule()
+	withoutFaults := lab.execute(run.Config{Seed: 1, Silent: true, Experiment: &sites.Run{Phase: run.WorkPhase}}, time.Time{}).System.Schedule()
 	var atSites, ofSeeds, plain time.Duration
 	var siteEvents, seedEvents uint64
 	for i, trial := range slices.Repeat(trials, 8) { // seeds differ widely, so it takes hundreds
 		began := cputime.Used()
-		at := &run.AtSites{Phase: run.WorkPhase, Faults: []fault.Fault{trial.Fault}}
-		x := lab.execute(run.Config{Seed: 1, Silent: true, Sites: at}, time.Time{})
+		at := &sites.Run{Phase: run.WorkPhase, Faults: []fault.Fault{trial.Fault}}
+		x := lab.execute(run.Config{Seed: 1, Silent: true, Experiment: at}, time.Time{})
 		siteEvents += x.End.Events
 		x.System.Survey.Trials(0, known)
 		between := cputime.Used()

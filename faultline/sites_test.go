@@ -20,6 +20,7 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/searches/sites"
 	"github.com/hmdsefi/faultline/internal/runner/world/image"
 	"github.com/hmdsefi/faultline/kernel"
 )
@@ -41,8 +42,8 @@ func newSiteLab(t *testing.T, opt Options, setup func(*World)) siteLab {
 
 func (l siteLab) run(phase run.Phase, faults ...fault.Fault) *run.Result {
 	l.t.Helper()
-	at := &run.AtSites{Phase: phase, Faults: faults}
-	x := l.execute(run.Config{Seed: 1, Level: kernel.LevelFull, Silent: true, Sites: at}, time.Time{})
+	at := &sites.Run{Phase: phase, Faults: faults}
+	x := l.execute(run.Config{Seed: 1, Level: kernel.LevelFull, Silent: true, Experiment: at}, time.Time{})
 	if x.SetupErr != nil {
 		l.t.Fatal(x.SetupErr)
 	}

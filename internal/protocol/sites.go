@@ -40,8 +40,8 @@ type Site struct {
 // Passes reports whether there are sites, and all their faults have been tried and have passed.
 func (s *Sites) Passes() bool { return len(s.Sites) > 0 && s.Failed+s.Left+s.Missed == 0 }
 
-// struck returns at how many sites a fault has fired.
-func (s *Sites) struck() (n int) {
+// Struck returns at how many sites a fault has fired.
+func (s *Sites) Struck() (n int) {
 	for _, site := range s.Sites {
 		if len(site.Passed)+len(site.Failed) > 0 {
 			n++
@@ -59,7 +59,7 @@ func (s *Sites) String() string {
 	case s.Passes():
 		return fmt.Sprintf("one fault at each of %s passes (%s)", sites, runs)
 	}
-	text := fmt.Sprintf("faults at %d of %s: %s, %d failed", s.struck(), sites, runs, s.Failed)
+	text := fmt.Sprintf("faults at %d of %s: %s, %d failed", s.Struck(), sites, runs, s.Failed)
 	if s.Missed > 0 {
 		text += fmt.Sprintf(", %d whose fault did not fire", s.Missed)
 	}

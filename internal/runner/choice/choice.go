@@ -28,8 +28,8 @@ const (
 	Race = "setup/two steps at once"
 	// Trial is 1 if a scenario sends its requests in another special way. Its key says how.
 	Trial = "setup/trial of a scenario"
-	// Failover is 1 if a scenario sends its steps around the outage of a replica.
-	Failover = "setup/steps around an outage"
+	// AroundOutage is 1 if a scenario sends its steps around the outage of a replica.
+	AroundOutage = "setup/steps around an outage"
 	// UpgradePrefix begins the choice that is 1 if a scenario begins with an old release. The commit follows.
 	UpgradePrefix = previous.ChoicePrefix
 	// OldStepPrefix begins a choice that is 1 if that release gets a step. The step's name follows, and the key

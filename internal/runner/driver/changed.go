@@ -26,7 +26,7 @@ func (s *Sweep) passReplay(t *testing.T, a *attempt) {
 		return
 	}
 	j := a.job.near(pins.Nearby{Schedule: recorded, How: "with its recorded schedule"})
-	j.expect, j.sites = recorded.Expect, nil
+	j.expect, j.experiment = recorded.Expect, nil
 	nearby := s.neighborsOf(t, j, true)
 	if a.job.replay == nil { // its seed may mean another run today
 		nearby.required = append([]job{j}, nearby.required...)

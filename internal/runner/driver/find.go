@@ -18,8 +18,8 @@ type finder struct {
 	others strings.Builder // the first failure of each other check
 }
 
-// Find returns the first seed that fails a check. If there is none, it searches the call sites and returns the seed of
-// that search. It fails the test if no run fails the check. If the system cannot run on this machine, Find returns why.
+// Find returns the first seed that fails a check. If there is none, it goes on with the systematic searches, and returns
+// the seed of the run that fails. It fails the test if no run fails the check. If the system cannot run on this machine, Find returns why.
 func (s *Sweep) Find(check string) (seed uint64, unavailable *run.SkipError) {
 	s.T.Helper()
 	defer run.RelaxGC()()
@@ -30,18 +30,19 @@ func (s *Sweep) Find(check string) (seed uint64, unavailable *run.SkipError) {
 	found := l.find(s.T, func(r *search.Run, a *attempt) bool {
 		s.T.Helper()
 		where := fmt.Sprintf("at number %d of %s", s.runs, tried)
-		if r.Kind == search.AtSites {
-			where = "in the search of call sites"
+		if r.Search != nil {
+			where = "in the search of " + r.Search.Name
 		}
 		return skipErrorOf(a.run) != nil || f.isWanted(a.job, a.run, where)
 	})
-	switch sites := l.plan.Claim().Sites; {
+	switch {
 	case found != nil:
 		return found.job.run.Seed, skipErrorOf(found.run)
 	case s.late:
 		s.T.FailNow()
-	case sites != nil:
-		tried += " and " + human.Plural(sites.Runs(), "run") + " with faults at call sites"
+	}
+	for _, a := range l.plan.Claim().Accounts {
+		tried += " and " + human.Plural(a.Runs, "run") + " in the search of " + a.Search
 	}
 	s.T.Fatalf("faultline: %q fails in none of %s%s", check, tried, &f.others)
 	return 0, nil

@@ -51,7 +51,7 @@ type sighting struct {
 
 // symptoms returns [report.Diagnosis.Symptoms]. It is empty for a seed, whose many faults can have many causes.
 func (j job) symptoms(glance *report.Diagnosis) string {
-	if !j.ofSites {
+	if !j.isSystematic {
 		return ""
 	}
 	return glance.Symptoms
@@ -64,7 +64,7 @@ func (f *findings) recall(a *attempt, glance *report.Diagnosis) *accept.Verdict 
 	}
 	symptoms := a.job.symptoms(glance)
 	for _, known := range f.all {
-		mayLocateBetter := a.job.ofSites && !known.job.ofSites && known.Cause.Trigger != finding.NoFault
+		mayLocateBetter := a.job.isSystematic && !known.job.isSystematic && known.Cause.Trigger != finding.NoFault
 		if symptoms != "" && known.symptoms == symptoms || known.Cause.Settles(glance.Cause) && !mayLocateBetter {
 			failed := &accept.Failed{Config: a.recipe, Result: a.run, Diagnosis: new(known.Diagnosis)}
 			return &accept.Verdict{New: failed}
@@ -87,7 +87,7 @@ func (f *findings) add(a *attempt, runs int, isTold bool) *sighting {
 		s.Diagnosis = *a.sifted.New.Diagnosis
 	}
 	s.isPending = !isTold && !f.isSearchOver && f.policy.Accepted.MayCover(s.Cause)
-	if s.isPending && !a.job.ofSites {
+	if s.isPending && !a.job.isSystematic {
 		s.seed = a.run
 	}
 	hasOtherFaults := len(f.reportsToCompare(a)) > 0 && f.toldBefore(a) == nil
@@ -149,10 +149,10 @@ func (f *findings) toldBefore(a *attempt) *sighting {
 }
 
 // reportsToCompare returns the sightings that have the failure of a run, and know which faults they need. It returns
-// none for a run at a call site, which becomes a member of its finding without a report.
+// none for a systematic run, which becomes a member of its finding without a report.
 func (f *findings) reportsToCompare(a *attempt) (reports []*sighting) {
 	for _, known := range f.all {
-		if !a.job.ofSites && known.HasNeededFaults != nil && failure.Same(known.failure, a.run.Failure) {
+		if !a.job.isSystematic && known.HasNeededFaults != nil && failure.Same(known.failure, a.run.Failure) {
 			reports = append(reports, known)
 		}
 	}
@@ -188,17 +188,15 @@ func (s *sighting) standsFor(other *sighting) bool {
 	return s.rank() <= other.rank() && failure.Same(s.failure, other.failure) && reflect.DeepEqual(s.Cause, other.Cause)
 }
 
-// rank orders the runs that could tell a finding. A run at a call site has fewer faults than a seed.
+// rank orders the runs that could tell a finding. A systematic run has fewer faults than a seed.
 func (s *sighting) rank() int {
 	switch {
 	case s.isTold:
 		return 0
-	case !s.job.ofSites || s.job.replay != nil || s.harshest >= finding.Kill && s.harshest > s.Cause.Trigger:
+	case !s.job.isSystematic || s.job.replay != nil || s.harshest >= finding.Kill && s.harshest > s.Cause.Trigger:
 		return math.MaxInt
-	case s.job.sites.Phase == run.WorkPhase: // the steps come in order
-		return 1 + len(s.job.sites.Faults)
 	}
-	return 2 + len(s.job.sites.Faults)
+	return 1 + s.job.experiment.Aim().Complexity
 }
 
 // heading returns what the report says of the cause.

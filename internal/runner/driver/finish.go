@@ -18,7 +18,7 @@ func (s *Sweep) goesOnAfter(a *attempt) bool {
 	if a.run == nil {
 		return s.Options.KeepGoing
 	}
-	allAreWrong := a.run.SetupErr != nil && (a.job.ofSites || a.run.IsFinal)
+	allAreWrong := a.run.SetupErr != nil && (a.job.isSystematic || a.run.IsFinal)
 	isFinding := a.run.IsRepeatable() || failure.IsTooBusy(a.run.Failure) || a.passed() // A pin passes, and fails by a run near it.
 	return s.Options.KeepGoing && !allAreWrong || s.policy.GoesOnAfterFindings && isFinding
 }
@@ -69,7 +69,7 @@ func (s *Sweep) postpone(t *testing.T, a *attempt) {
 		return
 	}
 	s.countFailed(t, a.job, a.run)
-	if s.policy.Accepted.IsEmpty() && (a.job.ofSites || a.job.leadSeed) { // an entry may yet come to cover it
+	if s.policy.Accepted.IsEmpty() && (a.job.isSystematic || a.job.leadSeed) { // an entry may yet come to cover it
 		t.Fail()
 	}
 }

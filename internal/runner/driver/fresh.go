@@ -59,7 +59,7 @@ func (w *worker) saveTrace(t *testing.T, of artifact.Run, name string) (err erro
 		return err
 	}
 	defer func() { err = errors.Join(err, file.Close()) }()
-	r := w.recipe(w.runner.findFaults(t, job{run: of}))
+	r := w.recipe(w.runner.resolve(t, job{run: of}))
 	r.Level, r.Contents = kernel.LevelFull, true
 	x := w.runner.try(t, r, false)
 	if x.System == nil {

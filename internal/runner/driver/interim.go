@@ -73,7 +73,7 @@ func (f *findings) publish() {
 	var b strings.Builder
 	fmt.Fprintf(&b, "\nfaultline: %s was stopped; these are its findings so far\n\n", f.Test.Name)
 	summary := f.Summary
-	summary.Sites, summary.Failovers, summary.Trials = f.interim.claim.Sites, f.interim.claim.Failovers, f.interim.claim.Trials
+	summary.Accounts = f.interim.claim.Accounts
 	summary.Findings, summary.Finish = f.list(f.interim.groups), "the test was stopped"
 	for i, group := range f.interim.groups {
 		b.WriteString(summary.Findings[i].Text(i+1, f.textOf(group[0])) + "\n")

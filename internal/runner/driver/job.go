@@ -3,7 +3,6 @@ package driver
 import (
 	"crypto/sha256"
 	"encoding/hex"
-	"strings"
 	"testing"
 
 	"github.com/hmdsefi/faultline/artifact"
@@ -23,28 +22,28 @@ import (
 
 // job is a seed, or a schedule with its seed.
 type job struct {
-	name     string // of its subtest
-	run      artifact.Run
-	replay   *fault.Schedule
-	sites    *run.AtSites // the faults that run.Sites names
-	source   string       // file that the schedule comes from
-	pinned   bool
-	expect   *fault.Expect       // the failure that was recorded, if any
-	recorded []artifact.Setting  // options of the artifact that is replayed
-	resume   *postmortem.Resumed // shrinking goes on from an artifact
-	nearPin  bool                // its schedule is not that of its file, but one near it
-	how      string              // such a schedule differs from the pin
-	heading  *report.Heading     // nil unless its failure is a finding
-	cause    *finding.Cause      // of its failure, if that has a diagnosis; may be nil
-	leadSeed bool                // the first of the seeds that the test's name decides
+	name       string // of its subtest
+	run        artifact.Run
+	replay     *fault.Schedule
+	experiment run.Experiment // that the name of the run stands for; nil before [runner.resolve]
+	source     string         // file that the schedule comes from
+	pinned     bool
+	expect     *fault.Expect       // the failure that was recorded, if any
+	recorded   []artifact.Setting  // options of the artifact that is replayed
+	resume     *postmortem.Resumed // shrinking goes on from an artifact
+	nearPin    bool                // its schedule is not that of its file, but one near it
+	how        string              // such a schedule differs from the pin
+	heading    *report.Heading     // nil unless its failure is a finding
+	cause      *finding.Cause      // of its failure, if that has a diagnosis; may be nil
+	leadSeed   bool                // the first of the seeds that the test's name decides
 
-	search  bool // it is an enumerated schedule
-	ofSites bool // a search of call sites or of failovers has made it, and counts it
-	isRetry bool // it repeats a seed without the faults of a finding
+	search       bool // it is an enumerated schedule
+	isSystematic bool // a search has proposed its experiment, and counts it
+	isRetry      bool // it repeats a seed without the faults of a finding
 }
 
 // countsAsSeed reports whether the summary counts the job among the seeds and the pins.
-func (j job) countsAsSeed() bool { return !j.ofSites && !j.isRetry }
+func (j job) countsAsSeed() bool { return !j.isSystematic && !j.isRetry }
 
 // variant distinguishes runs of the same seed, so that the replay of a schedule does not replace
 // the artifact of the seed.
@@ -85,42 +84,40 @@ func enumeratedJob(s *fault.Schedule) job {
 	return job{name: enumerationSubtest, run: artifact.Run{Seed: search.EnumerationSeed}, replay: s, search: true}
 }
 
-// siteJob makes the job of a run in the search of call sites.
-func siteJob(name artifact.Run, at *run.AtSites) job {
-	j := seedJob(name)
-	j.sites, j.ofSites = at, true
+// systematicJob makes the job of a run that a search has proposed.
+func systematicJob(r *search.Run) job {
+	j := seedJob(r.Name)
+	j.experiment, j.isSystematic = r.Experiment, true
 	return j
 }
 
-// faultKind returns the kind of the job's last fault at a call site, which tells its failure from equal failures.
-// It returns "" if there is no such fault. It does so for a data race too, whose two lines are its cause.
+// faultKind returns the [run.Aim.Fault] of the job, which tells its failure from equal failures. It returns "" for a
+// data race, whose two lines are its cause.
 func (j job) faultKind(f *kernel.Failure) fault.Kind {
-	if j.sites == nil || len(j.sites.Faults) == 0 || failure.IsDataRace(f) {
+	if j.experiment == nil || failure.IsDataRace(f) {
 		return ""
 	}
-	return j.sites.Faults[len(j.sites.Faults)-1].Kind
+	return j.experiment.Aim().Fault
 }
 
-// findFaults gives a job the faults at call sites that its name has. Each takes a survey of the run before it.
-func (rn *runner) findFaults(t *testing.T, j job) job {
+// resolve gives a job the experiment that its name stands for.
+func (rn *runner) resolve(t *testing.T, j job) job {
 	t.Helper()
-	if j.run.Sites == "" || j.sites != nil || j.replay != nil {
+	if j.run.Experiment == "" || j.experiment != nil || j.replay != nil {
 		return j
 	}
-	parts := strings.Split(j.run.Sites, ":")
-	j.sites = &run.AtSites{Phase: run.Phase(parts[0])}
-	for _, id := range parts[1:] {
-		x := rn.execute(t, run.Config{Seed: j.run.Seed, Sites: j.sites, Silent: true})
-		if x.System == nil || x.SetupErr != nil {
-			break // the job's own run reports it
+	var err error
+	if j.experiment, err = rn.policy.Searches.Parse(j.run.Experiment); err != nil {
+		t.Fatal("faultline:", err)
+	}
+	if named, ok := j.experiment.(search.Referring); ok {
+		var warning string
+		j.experiment, warning = named.Resolve(func(e run.Experiment) *run.Result {
+			return rn.execute(t, run.Config{Seed: j.run.Seed, Experiment: e, Silent: true})
+		})
+		if warning != "" {
+			rn.Summary.Remarks = run.AddRemark(rn.Summary.Remarks, run.Remark{Runs: 1, Text: warning})
 		}
-		trial, ok := x.System.Survey.Trial(id)
-		if !ok {
-			rn.Summary.Remarks = run.AddRemark(rn.Summary.Remarks, run.Remark{Runs: 1, Text: "the fault " + id +
-				" was left out, because its call is gone; " + env.Prefix + "SITES=all tries today's calls"})
-			break
-		}
-		j.sites = j.sites.With(trial.Fault)
 	}
 	return j
 }

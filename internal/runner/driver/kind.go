@@ -36,6 +36,8 @@ type Policy struct {
 	FillsBudget    bool // only the budget ends the default seeds, however many they are
 	IsFurtherSweep bool // the test has had a sweep before
 
+	Searches search.List // can name runs of the test
+
 	Shares          int       // how many tests share the processors; 0 means 1
 	NeedsOneProcess bool      // workers would judge runs differently
 	References      run.Cache // is shared with the workers; may be nil

@@ -68,7 +68,7 @@ func (l *loop) next() *search.Run {
 
 // cutsRow ends the plan's current row if its time is over, and reports whether that has canceled a run.
 func (l *loop) cutsRow(r *search.Run) bool {
-	if until := l.plan.Until(); until > 0 && time.Since(l.sweep.start) >= until {
+	if l.plan.IsOverdue(time.Since(l.sweep.start)) {
 		return l.plan.Cut()
 	}
 	return l.isWatched(r) && l.search.Watchdog.cuts(l.plan)
@@ -96,9 +96,8 @@ func (l *loop) jobOf(r *search.Run) job {
 		return l.given[r.Index]
 	case search.Enumerated:
 		return enumeratedJob(r.Schedule())
-	}
-	if r.Sites != nil {
-		return siteJob(r.Name, r.Sites)
+	case search.Systematic:
+		return systematicJob(r)
 	}
 	j := seedJob(r.Name)
 	j.leadSeed = l.sweep.jobs.whole && r.Index == 0 && !l.sweep.onlyFinds
@@ -145,15 +144,16 @@ func (l *loop) runHere(t *testing.T, r *search.Run, a *attempt) {
 		l.runEnumerated(r, a)
 		return
 	}
-	a.job = l.runner.findFaults(t, a.job)
+	a.job = l.runner.resolve(t, a.job)
 	a.recipe = l.recipe(a.job)
 	a.recipe.Goroutines = l.Summary.Runs == 0 && !l.sweep.onlyFinds
 	config := surveying(r, a.recipe)
 	config.Silent = a.job.nearPin
 	a.run = l.runner.try(t, config, l.runsTwice(r, a.job))
 	a.outcome = search.OutcomeOf(r, a.run)
+	a.outcome.Fitting = l.policy.Searches.Fitting(r, a.run)
 	if made := a.run.Replaced; made != nil { // reports and replays are about that run
-		a.job.run.Sites, a.job.sites, a.recipe.Sites = made.Name(), made, made
+		a.job.run.Experiment, a.job.experiment, a.recipe.Experiment = made.Name(), made, made
 		a.job.name = seedJob(a.job.run).name
 	}
 }
@@ -170,15 +170,15 @@ func (l *loop) diagnose(t *testing.T, r *search.Run, a *attempt) {
 	}
 	a.sifted = l.sweep.findings.recall(a, glance)
 	if passed := l.sweep.sift(t, a, surveying(r, a.recipe)).Passed; passed != nil {
-		work := a.outcome.Work
+		first := a.outcome
 		a.outcome = search.OutcomeOf(r, passed)
-		a.outcome.Work = work
+		a.outcome.Work, a.outcome.Fitting = first.Work, first.Fitting
 	}
 }
 
 // surveying gives a survey of call sites a full trace, because only that says which calls change something.
 func surveying(r *search.Run, c run.Config) run.Config {
-	if r.Kind == search.AtSites && len(r.Sites.Faults) == 0 {
+	if r.Experiment != nil && r.Experiment.Conditions().OnlySurveys {
 		c.Level, c.Contents = kernel.LevelFull, true
 	}
 	return c

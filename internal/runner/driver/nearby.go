@@ -45,14 +45,14 @@ func (s *Sweep) neighborsOf(t *testing.T, j job, wantsSimilar bool) (n neighbors
 	return n
 }
 
-// surveyFor returns the calls that the seed of a job makes in a phase today, or nil.
-func (s *Sweep) surveyFor(t *testing.T, j job, phase *run.AtSites) *fault.Survey {
+// surveyFor returns the calls that the seed of a job makes today in a survey, or nil.
+func (s *Sweep) surveyFor(t *testing.T, j job, survey run.Experiment) *fault.Survey {
 	t.Helper()
-	plain := j.near(pins.Nearby{Schedule: j.replay, Sites: phase})
+	plain := j.near(pins.Nearby{Schedule: j.replay, Experiment: survey})
 	if v := s.passedNearby[plain.key()]; v != nil {
 		return v.Outcome.Result.System.Survey
 	}
-	config := run.Config{Seed: j.replay.Seed, Sites: plain.sites, Silent: true, Level: kernel.LevelFull, Contents: true}
+	config := run.Config{Seed: j.replay.Seed, Experiment: survey, Silent: true, Level: kernel.LevelFull, Contents: true}
 	x := s.runner.execute(t, config)
 	if x.System == nil || x.System.Survey == nil {
 		return nil
@@ -73,8 +73,8 @@ func (j job) allNear(schedules iter.Seq2[*fault.Schedule, string]) (list []job) 
 // near returns the job of a run near the job's schedule.
 func (j job) near(n pins.Nearby) job {
 	j.replay, j.run, j.nearPin, j.how = n.Schedule, artifact.RunOf(n.Schedule), true, n.How
-	if n.Sites != nil {
-		j.replay, j.sites, j.run = nil, n.Sites, artifact.Run{Seed: n.Schedule.Seed, Sites: n.Sites.Name()}
+	if n.Experiment != nil {
+		j.replay, j.experiment, j.run = nil, n.Experiment, artifact.Run{Seed: n.Schedule.Seed, Experiment: n.Experiment.Name()}
 	}
 	return j
 }

@@ -12,14 +12,18 @@ import (
 type passedRuns map[string]*verdict
 
 func (p passedRuns) add(j job, x *run.Result) {
-	outcome := search.OutcomeOf(&search.Run{Kind: search.Given}, x)
-	if j.sites == nil || x.System.Survey == nil { // Only a survey is needed again.
+	r := &search.Run{Kind: search.Given}
+	if j.replay == nil {
+		r.Experiment = j.experiment
+	}
+	outcome := search.OutcomeOf(r, x)
+	if x.System.Survey == nil { // Only a survey is needed again.
 		outcome.Result = nil
 	}
 	p[j.key()] = &verdict{Outcome: outcome, Did: report.TotalsOf(x)}
 }
 
-func (p passedRuns) has(r *search.Run) bool { return r.Sites != nil && p[r.Name.String()] != nil }
+func (p passedRuns) has(r *search.Run) bool { return r.Experiment != nil && p[r.Name.String()] != nil }
 
 // verdictOn returns nil if the search has to make a run itself.
 func (p passedRuns) verdictOn(r *search.Run) *verdict {

@@ -1,6 +1,7 @@
 package driver
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"regexp"
@@ -45,10 +46,37 @@ func (p *planner) plan() (jobs, error) {
 	if err != nil {
 		return jobs{}, err
 	}
+	if err := p.checkNames(list.first); err != nil {
+		return jobs{}, err
+	}
 	if list.seeds > 0 && !p.policy.IsFurtherSweep && !firstCall(p.T, list.run(0).Seed) {
 		return jobs{}, errors.New("faultline: Run was called twice in one test; give each call a t.Run of its own, so that it has its own seeds and artifacts")
 	}
 	return list, p.checkDurationFits()
+}
+
+// checkNames reports the first run that a file or a variable names, and that no search of the test can have made.
+func (p *planner) checkNames(given []job) error {
+	check := func(source string, r artifact.Run) error {
+		if r.Experiment == "" {
+			return nil
+		}
+		if _, err := p.policy.Searches.Parse(r.Experiment); err != nil {
+			return fmt.Errorf("faultline: %s: %w", source, err)
+		}
+		return nil
+	}
+	var err error
+	if p.Env.Run != nil {
+		err = check(env.Prefix+"SEED", *p.Env.Run)
+	}
+	for _, r := range p.Env.SeedList {
+		err = cmp.Or(err, check(env.Prefix+"SEED_LIST", r))
+	}
+	for _, j := range given {
+		err = cmp.Or(err, check(j.source, j.run))
+	}
+	return err
 }
 
 // logSettings says what is wrong with the environment, and what it has set. faultline test sets variables itself.

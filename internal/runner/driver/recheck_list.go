@@ -99,7 +99,7 @@ func (f *findings) toRecheck(group []*sighting) recheck.Finding {
 		key := fmt.Sprint(schedules[0].Expect.Check, s.Cause.Damage, s.Cause.Trigger)
 		keys := []string{key, key + s.Location.At.Place + s.heading().When}
 		hasOwnFaults := s.HasNeededFaults != nil
-		if !hasOwnFaults && (isListed[keys[1]] || isListed[key] && !s.job.ofSites) { // a seed adds only needless faults
+		if !hasOwnFaults && (isListed[keys[1]] || isListed[key] && !s.job.isSystematic) { // a seed adds only needless faults
 			continue
 		}
 		isListed[keys[0]], isListed[keys[1]] = true, true

@@ -64,13 +64,13 @@ func (c *State) recipe(j job) run.Config {
 		display = logs.Labeled
 	}
 	return run.Config{
-		Seed:     j.run.Seed,
-		Branches: j.run.Branches,
-		Level:    level,
-		Display:  display,
-		Replay:   j.replay,
-		Sites:    j.sites,
-		Contents: c.Env.FullTrace,
+		Seed:       j.run.Seed,
+		Branches:   j.run.Branches,
+		Level:      level,
+		Display:    display,
+		Replay:     j.replay,
+		Experiment: j.experiment,
+		Contents:   c.Env.FullTrace,
 	}
 }
 

@@ -17,34 +17,26 @@ const (
 	enumerationSubtest = "systematic"
 	seedsSubtest       = "passing seeds"
 
-	laterRounds = "more " // begins the name when a plan returns to a kind of run
+	laterRounds = "more " // begins the name when a plan returns to a search
 )
-
-// countedSubtests has the subtest for each kind of run that its strategy counts itself. The first failure of a sort gets a
-// subtest below it. A new strategy whose runs have [search.Run.Sites] needs only a line here.
-var countedSubtests = map[search.Kind]string{
-	search.AtSites:  "call sites",
-	search.Trial:    "pairs of steps",
-	search.Failover: "failovers",
-}
 
 // runAll makes and reports the runs of the plan, by default up to the first that fails.
 func (l *loop) runAll() {
 	l.T.Helper()
 	l.keepRoundsTogether()
 	passed := true
-	hasBegun := map[search.Kind]bool{}
+	hasBegun := map[*search.Search]bool{}
 	for r := l.next(); r != nil; r = l.next() {
 		switch {
 		case !l.sweep.checkWorkerHash():
 			l.isOver = !l.Options.KeepGoing
 		case r.Kind == search.Enumerated:
-			l.runShared(enumerationSubtest, r.Kind, l.concludeEnumerated)
-		case countedSubtests[r.Kind] != "" && hasBegun[r.Kind]:
-			l.runShared(laterRounds+countedSubtests[r.Kind], r.Kind, l.concludeAtSite)
-		case countedSubtests[r.Kind] != "":
-			hasBegun[r.Kind] = true
-			l.runShared(cmp.Or(l.selectedSubtest(r.Kind), countedSubtests[r.Kind]), r.Kind, l.concludeAtSite)
+			l.runShared(enumerationSubtest, l.concludeEnumerated)
+		case r.Kind == search.Systematic && hasBegun[r.Search]:
+			l.runShared(laterRounds+r.Search.Name, l.concludeSystematic)
+		case r.Kind == search.Systematic:
+			hasBegun[r.Search] = true
+			l.runShared(cmp.Or(l.selectedSubtest(r.Search), r.Search.Name), l.concludeSystematic)
 		case (passed || l.sweep.hasRepeats || l.policy.GoesOnAfterFindings) && l.sharesSubtest(r): // after a failure the next seed may well need a subtest
 			passed = l.runSeeds()
 		default:
@@ -76,28 +68,22 @@ func (l *loop) runKnownFailures() {
 	}
 }
 
-// keepRoundsTogether drops the kinds of run that go test leaves out, if it selects another kind that takes turns with
+// keepRoundsTogether drops the searches that go test leaves out, if it selects another search that takes turns with
 // them. All rounds then run in the subtest that the pattern names.
 func (l *loop) keepRoundsTogether() {
-	var leftOut []search.Kind
-	for kind := range countedSubtests {
-		if l.selectedSubtest(kind) == "" {
-			leftOut = append(leftOut, kind)
-		}
-	}
-	if len(leftOut) < len(countedSubtests) {
-		l.plan.Drop(leftOut...)
+	isSelected := func(s *search.Search) bool { return l.selectedSubtest(s) != "" }
+	if slices.ContainsFunc(l.policy.Searches, isSelected) {
+		l.plan.Drop(slices.DeleteFunc(slices.Clone(l.policy.Searches), isSelected)...)
 	}
 }
 
-// selectedSubtest returns the first name that go test selects, of those that the rounds of a kind of run can have.
+// selectedSubtest returns the first name that go test selects, of those that the rounds of a search can have.
 // So a rerun of a later round makes the whole search. It returns "" if go test selects none.
-func (l *loop) selectedSubtest(kind search.Kind) string {
+func (l *loop) selectedSubtest(s *search.Search) string {
 	const mostRounds = 10 // of any plan
-	name := countedSubtests[kind]
-	names := []string{name, laterRounds + name}
+	names := []string{s.Name, laterRounds + s.Name}
 	for n := 1; len(names) < mostRounds; n++ {
-		names = append(names, fmt.Sprintf("%s%s#%02d", laterRounds, name, n)) // as package testing numbers equal names
+		names = append(names, fmt.Sprintf("%s%s#%02d", laterRounds, s.Name, n)) // as package testing numbers equal names
 	}
 	if i := slices.IndexFunc(names, l.Test.MaySelect); i >= 0 {
 		return names[i]
@@ -137,12 +123,12 @@ func (l *loop) passOver(r *search.Run, passed bool) {
 	}
 }
 
-// runShared makes the next runs of one kind in one subtest, for as long as conclude returns true.
-func (l *loop) runShared(name string, kind search.Kind, conclude func(*testing.T, *search.Run, *attempt) bool) {
+// runShared makes the next runs of one kind and one search in one subtest, for as long as conclude returns true.
+func (l *loop) runShared(name string, conclude func(*testing.T, *search.Run, *attempt) bool) {
 	l.T.Helper()
 	first, hasEnded := l.plan.Next(), false
 	passed := l.T.Run(name, func(t *testing.T) {
-		for r := first; r != nil && r.Kind == kind; r = l.next() {
+		for r := first; r != nil && r.Kind == first.Kind && r.Search == first.Search; r = l.next() {
 			a := l.attempt(t, r)
 			if a == nil || !conclude(t, r, a) || l.sweep.workerHashDiffers() {
 				break
@@ -159,7 +145,7 @@ func (l *loop) runShared(name string, kind search.Kind, conclude func(*testing.T
 func (l *loop) runSeeds() bool {
 	l.T.Helper()
 	var failed, hidden *attempt
-	l.runShared(seedsSubtest, search.Random, func(t *testing.T, _ *search.Run, a *attempt) bool {
+	l.runShared(seedsSubtest, func(t *testing.T, _ *search.Run, a *attempt) bool {
 		t.Helper()
 		switch {
 		case a.passed(), l.isPostponed(a):
@@ -196,8 +182,8 @@ func (l *loop) concludeEnumerated(t *testing.T, r *search.Run, a *attempt) bool 
 	return true
 }
 
-// concludeAtSite reports the first run in which a kind of fault causes a failure. The summary lists the others.
-func (l *loop) concludeAtSite(t *testing.T, _ *search.Run, a *attempt) bool {
+// concludeSystematic reports the first run in which a kind of fault causes a failure. The summary lists the others.
+func (l *loop) concludeSystematic(t *testing.T, _ *search.Run, a *attempt) bool {
 	t.Helper()
 	if a.run == nil {
 		l.Summary.AddRemarks(l.withReplays(a.job, a.verdict.Did))

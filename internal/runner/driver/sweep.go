@@ -151,7 +151,7 @@ func (s *Sweep) Run() (unavailable *run.SkipError) {
 		IsWhole:    s.jobs.whole,
 		Enumerates: s.jobs.enumerates,
 	}
-	s.Summary.Sites, s.Summary.Failovers = end.Claim.Sites, end.Claim.Failovers
+	s.Summary.Accounts = end.Claim.Accounts
 	s.reportStalePins()
 	s.kind.Summarize(end)
 	s.saveCoverage(s.T)

@@ -22,10 +22,10 @@ import (
 type request struct {
 	Run        string            `json:",omitempty"` // as FAULTLINE_SEED takes it; the reply is a verdict
 	Kind       search.Kind       `json:",omitempty"` // of that run; it decides which work counts
+	Index      int               `json:",omitempty"` // see search.Run
+	Experiment json.RawMessage   `json:",omitempty"` // what the name of a systematic run lacks
 	TraceFile  string            `json:",omitempty"` // receives the trace of the run
 	Processors int               `json:",omitempty"` // GOMAXPROCS for the run; 0 for the default
-	Sites      *run.AtSites      `json:",omitempty"` // the faults that the run names, in the search of call sites
-	KnownSites []string          `json:",omitempty"` // need no more trials
 	SharedDir  string            `json:",omitempty"` // see run.Cache.Share
 	Candidate  *candidateRequest `json:",omitempty"` // the reply is a candidateReply
 }
@@ -94,25 +94,37 @@ func (w *worker) answer(r request) any {
 		w.policy.References.Share(r.SharedDir)
 	}
 	var v verdict
-	of, err := artifact.ParseRun(r.Run)
+	asked, err := w.runOf(r)
 	if err != nil {
 		w.T.Fatal(err)
 	}
 	w.T.Run("seed", func(t *testing.T) {
 		if r.TraceFile == "" {
-			v = w.judge(t, &search.Run{Kind: r.Kind, Name: of, Sites: r.Sites, KnownSites: r.KnownSites})
-		} else if err := w.saveTrace(t, of, r.TraceFile); err != nil {
+			v = w.judge(t, asked)
+		} else if err := w.saveTrace(t, asked.Name, r.TraceFile); err != nil {
 			w.T.Fatal(err)
 		}
 	})
 	return v
 }
 
+// runOf returns the run that a request asks for.
+func (w *worker) runOf(r request) (asked *search.Run, err error) {
+	asked = &search.Run{Kind: r.Kind, Index: r.Index}
+	if asked.Name, err = artifact.ParseRun(r.Run); err != nil || r.Kind != search.Systematic {
+		return asked, err
+	}
+	if asked.Experiment, err = w.policy.Searches.Parse(asked.Name.Experiment); err != nil {
+		return nil, err
+	}
+	return asked, json.Unmarshal(r.Experiment, asked.Experiment)
+}
+
 // judge makes a run without reporting anything.
 func (w *worker) judge(t *testing.T, r *search.Run) verdict {
 	t.Helper()
 	began, used := time.Now(), cputime.Used()
-	j := w.runner.findFaults(t, job{run: r.Name, sites: r.Sites})
+	j := w.runner.resolve(t, job{run: r.Name, experiment: r.Experiment})
 	x := w.runner.try(t, w.recipe(j), w.Env.Rerun == env.RerunAll)
 	v := verdict{
 		Timeout: x.TimeoutReason != "",
@@ -122,6 +134,7 @@ func (w *worker) judge(t *testing.T, r *search.Run) verdict {
 		CPU:     cputime.Used() - used,
 		Outcome: search.OutcomeOf(r, x),
 	}
+	v.Outcome.Fitting = w.policy.Searches.Fitting(r, x)
 	switch {
 	case x.SetupErr != nil:
 		v.Failure = x.SetupErr.Error()

@@ -2,6 +2,7 @@ package driver
 
 import (
 	"cmp"
+	"encoding/json"
 	"io"
 	"os"
 	"runtime"
@@ -173,7 +174,8 @@ func (w *workers) callFor(r *search.Run, p *pool.Worker) callAhead {
 		delete(w.displaced, name)
 		return callAhead{name, call}
 	}
-	next := request{Run: name, Kind: r.Kind, Sites: r.Sites, KnownSites: r.KnownSites, Processors: w.processors}
+	next := request{Run: name, Kind: r.Kind, Index: r.Index, Processors: w.processors}
+	next.Experiment, _ = json.Marshal(r.Experiment) // it has only plain values
 	return callAhead{name, w.send(p, next)}
 }
 

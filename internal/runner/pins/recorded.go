@@ -7,6 +7,7 @@ import (
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/searches/sites"
 )
 
 // Recorded is a failing schedule that passes today, maybe only because an edit has moved its calls.
@@ -49,12 +50,12 @@ func (r Recorded) AtTodaysCalls() (list []Nearby) {
 	return list
 }
 
-// Phase returns the phase in which the first fault strikes.
-func (r Recorded) Phase() *run.AtSites {
+// Phase returns the run that surveys the phase in which the first fault strikes.
+func (r Recorded) Phase() *sites.Run {
 	if r.Expect.Kind == failure.KindStartup || r.Schedule.Faults[0].At < r.Schedule.Ready {
-		return &run.AtSites{Phase: run.StartUpPhase}
+		return &sites.Run{Phase: run.StartUpPhase}
 	}
-	return &run.AtSites{Phase: run.WorkPhase}
+	return &sites.Run{Phase: run.WorkPhase}
 }
 
 // Blames reports whether the check that has failed names the step of a trial.
@@ -65,5 +66,5 @@ func (r Recorded) Blames(trial fault.Trial) bool {
 // WithFaultOf returns the run of a trial. It has the name under which the search of call sites makes it, so that
 // search need not repeat it.
 func (r Recorded) WithFaultOf(trial fault.Trial) Nearby {
-	return Nearby{Schedule: r.Schedule, Sites: r.Phase().With(trial.Fault), How: "with its fault at another call"}
+	return Nearby{Schedule: r.Schedule, Experiment: r.Phase().With(trial.Fault), How: "with its fault at another call"}
 }

@@ -18,9 +18,9 @@ import (
 
 // Nearby is a run that a pin may mean after an edit.
 type Nearby struct {
-	Schedule *fault.Schedule
-	Sites    *run.AtSites // names the run if the search makes it too; may be nil
-	How      string       // says how the run differs from the pin
+	Schedule   *fault.Schedule
+	Experiment run.Experiment // names the run if the search makes it too; may be nil
+	How        string         // says how the run differs from the pin
 }
 
 // maxPinSearch is how many schedules similar to a pin are tried.

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/origin"
@@ -62,7 +61,7 @@ func explainDivergence(rn Runner, r run.Config, f *kernel.Failure) {
 	}
 	d.within = tracediff.First(here[0], here[1])
 	for n := 0; r.Replay == nil && n < maxFresh && d.between == nil; n++ {
-		trace, err := rn.FreshTrace(artifact.Run{Seed: r.Seed, Branches: r.Branches, Sites: r.Sites.Name()})
+		trace, err := rn.FreshTrace(r.Name())
 		if err != nil {
 			d.unknown = err
 			break

@@ -152,7 +152,9 @@ func (s *Summary) writeFailures(b *strings.Builder) {
 			fmt.Fprintf(b, "\n\tfailed in %d of %d: %s (first: %s)", f.Runs, s.Runs, f.Headline, f.First)
 		}
 	}
-	if s.Sites != nil && s.Failed+s.Sites.failed > 1 && len(s.Lines) == 0 {
-		s.Sites.writeFailures(b)
+	for _, a := range s.Accounts {
+		if s.Failed+a.Failed > 1 && len(s.Lines) == 0 {
+			writeLines(b, a.Failures)
+		}
 	}
 }

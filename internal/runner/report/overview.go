@@ -24,14 +24,14 @@ type evidence struct {
 	failure  *kernel.Failure
 	replay   string
 	saved    *Saved
-	faults   []string // see placesOfFaults
+	faults   []string // see PlacesOfFaults
 	when     string   // see circumstanceOf
 	replaced string   // see [Heading.Replaces]
 }
 
 // keepEvidence remembers a run for the overview. x is the run that its story tells.
 func (rep *Reporter) keepEvidence(j Job, x *run.Result, f *kernel.Failure, saved *Saved) {
-	e := evidence{failure: f, replay: j.ReplayCommand, saved: saved, faults: placesOfFaults(x)}
+	e := evidence{failure: f, replay: j.ReplayCommand, saved: saved, faults: PlacesOfFaults(x)}
 	if j.Heading != nil && x.System != nil {
 		e.when, e.replaced = circumstanceOf(j.Heading.Trigger, x.System.Injector), j.Heading.Replaces
 	}
@@ -93,7 +93,7 @@ func (rep *Reporter) overview(s *Summary) *artifact.Findings {
 		Runs:         s.allRuns(),
 		AcceptedRuns: s.Accepted,
 		Tried:        s.tried(),
-		CallSites:    s.Sites.callSites(s.NodeNames),
+		CallSites:    gather(s.Accounts, func(a Account) []artifact.CallSite { return a.CallSites }),
 		RunsLeft:     s.runsLeft(),
 		Progress:     s.Finish,
 		Warnings:     s.alarms(),

@@ -29,11 +29,11 @@ func shopSummary() *Summary {
 		NearPins: 13,
 		Finish:   "more time finishes the search",
 		Recheck:  "faultline recheck DIR",
-		Trials: Trials{
+		Accounts: Accounts{{
 			Tried: []artifact.Tried{{Kind: "pairs of steps", All: 6, Begun: 4}, {Kind: "bursts", All: 8}},
 			Runs:  400,
 			Left:  10,
-		},
+		}},
 		Findings: []Finding{
 			found(finding.StaleCache, "service/order.go:7", "POST /orders leaves the old stock", "PUT /orders does too"),
 			found(finding.Outage, "", "\x1b[2J"+strings.Repeat(" a long error", 6)),
@@ -63,7 +63,7 @@ if a fix must wait: cd /shop && FAULTLINE_BUDGET=1m faultline test --accept -rac
 func TestPassWithAcceptedFailures(t *testing.T) {
 	s := shopSummary()
 	s.Findings, s.Accepted = nil, 3
-	s.Lines = s.Account()
+	s.Lines = s.Outline()
 	const want = "no new findings in 435 runs; 3 runs had accepted failures\n" +
 		"tried: 4 of 6 pairs of steps, 20 random seeds and 2 pins (15 runs)\nnot tried yet: "
 	if got := s.Pass(); !strings.HasPrefix(got, want) {

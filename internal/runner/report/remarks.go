@@ -37,14 +37,18 @@ func (s *Summary) alarms() []artifact.Remark {
 	if s.NeedsExamples {
 		return s.remarksByCause(false)
 	}
-	return slices.Concat(asRemarks(s.idleParts()), s.remarksByCause(false), s.Failovers.remarks(false))
+	return slices.Concat(asRemarks(s.idleParts()), s.remarksByCause(false), s.warningsOfSearches())
+}
+
+func (s *Summary) warningsOfSearches() []artifact.Remark {
+	return asRemarks(gather(s.Accounts, func(a Account) []string { return a.Warnings }))
 }
 
 // notes returns what is worth knowing, and asks for no action.
 func (s *Summary) notes() []artifact.Remark {
-	notes := slices.Concat(asRemarks(s.Trials.Notes), s.remarksByCause(true), s.Failovers.remarks(true))
+	notes := slices.Concat(asRemarks(gather(s.Accounts, func(a Account) []string { return a.Notes })), s.remarksByCause(true))
 	if s.NeedsExamples {
-		return slices.Concat(notes, asRemarks(s.idleParts()), s.Failovers.remarks(false), s.idleFaults())
+		return slices.Concat(notes, asRemarks(s.idleParts()), s.warningsOfSearches(), s.idleFaults())
 	}
 	return notes
 }

@@ -9,7 +9,6 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/history"
-	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/shrinker"
 	"github.com/hmdsefi/faultline/kernel"
@@ -140,7 +139,7 @@ func TestOperationThatNeverSucceeds(t *testing.T) {
 }
 
 func TestWarningsWithoutExamplesBecomeNotes(t *testing.T) {
-	s := Summary{Runs: 1, Failovers: &FailoverCoverage{servers: []string{"n1", "n2"}, probes: 2, stalledProbes: 1, irreplaceable: "n1"}}
+	s := Summary{Runs: 1, Accounts: Accounts{{Warnings: []string{"no takeover happened"}}}}
 	s.Faults.Kinds = []fault.Tally{{Kind: fault.Loss, Planned: 2, Inert: 2}}
 	for needsExamples, label := range map[bool]string{false: "WARNING: ", true: "note: "} {
 		s.NeedsExamples = needsExamples
@@ -150,13 +149,5 @@ func TestWarningsWithoutExamplesBecomeNotes(t *testing.T) {
 				t.Errorf("want %q once in:\n%s", label+remark, text)
 			}
 		}
-	}
-}
-
-func TestSiteNamesEachFaultOnce(t *testing.T) {
-	var b strings.Builder
-	writeSites(&b, []protocol.Site{{Passed: []string{"kill", "lose-answer"}, Left: []string{"lose-answer", "hold"}}})
-	if want := "; passed: kill; passed in some of its runs: lose-answer; left: hold"; !strings.HasSuffix(b.String(), want) {
-		t.Errorf("got %q, want it to end with %q", b.String(), want)
 	}
 }

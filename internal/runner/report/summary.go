@@ -17,7 +17,6 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
-	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
@@ -39,16 +38,13 @@ type Summary struct {
 	Unchecked    bool                // the test has no check
 	Unused       []string            // warnings of what the setup has and no fault uses
 	Schedules    *protocol.Schedules // what an ordinary test has covered; nil for other tests and after a failure
-	Sites        *SiteCoverage       // nil before the search of call sites
-	Failovers    *FailoverCoverage   // nil before the search of failovers
-	Trials       Trials
-	Lines        []string // take the place of the line that counts the runs; may be empty
-	Finish       string   // how to make the runs that the enumerations have left; may be empty
-	More         string   // how to run more seeds; empty if that was decided
+	Accounts     Accounts            // of the systematic searches
+	Lines        []string            // take the place of the line that counts the runs; may be empty
+	Finish       string              // how to make the runs that the enumerations have left; may be empty
+	More         string              // how to run more seeds; empty if that was decided
 
 	ExpectsRefusals bool // some operations are meant to fail in every run
 	NeedsExamples   bool // what the totals show has no step, line or replay, so it is a note and no warning
-	NodeNames       run.NodeNames
 
 	Review *protocol.Review // [Reporter.Publish] sets it if there are findings
 
@@ -101,9 +97,7 @@ func (s *Summary) Log(t *testing.T, requireSometimes bool, set *env.Settings) {
 	if !s.hasRun() {
 		return
 	}
-	if s.Sites.Runs() > 0 {
-		s.Sites.publish(t)
-	}
+	s.Accounts.publish(t)
 	s.publishFindings(t)
 	if s.Schedules != nil {
 		text, _ := json.Marshal(s.Schedules) // it has only numbers, strings and booleans
@@ -131,7 +125,7 @@ func (s *Summary) Log(t *testing.T, requireSometimes bool, set *env.Settings) {
 			_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: %s passes, WARNING: %s\n", t.Name(), actions.Defuse(w))
 		}
 	}
-	lacksSeeds := s.hasFailed() || set.OnlySites() && s.Sites != nil
+	lacksSeeds := s.hasFailed() || set.OnlySites() && s.Accounts.Runs() > 0
 	if lacksSeeds || !requireSometimes || set.Coverage != "" {
 		return
 	}
@@ -145,7 +139,7 @@ func (s *Summary) Log(t *testing.T, requireSometimes bool, set *env.Settings) {
 
 // hasRun reports whether any run has had a valid setup.
 func (s *Summary) hasRun() bool {
-	return s.Runs > s.wrongSetups || s.Schedules != nil || s.Sites.Runs()+s.Failovers.Runs() > 0 || len(s.Lines) > 0
+	return s.Runs > s.wrongSetups || s.Schedules != nil || s.Accounts.Runs() > 0 || len(s.Lines) > 0
 }
 
 func (s *Summary) hasFailed() bool { return s.Failed > 0 || len(s.Failures)+len(s.Findings) > 0 }
@@ -164,8 +158,10 @@ func (s *Summary) line() string {
 		return strings.Join(s.Lines, "\n\t")
 	}
 	text := s.lineOfRuns()
-	if s.Failovers.Runs() > 0 {
-		text += "; " + s.Failovers.String()
+	for _, a := range s.Accounts {
+		if a.Lead == nil && a.Result != "" {
+			text += "; " + a.Result
+		}
 	}
 	if s.Accepted > 0 {
 		text += "; " + human.Plural(s.Accepted, "run") + " had accepted failures"
@@ -183,8 +179,10 @@ func (s *Summary) lineOfRuns() string {
 	if s.Schedules != nil {
 		return s.Schedules.String()
 	}
-	if s.Sites.Runs() > 0 {
-		return s.lineWithSites()
+	for _, a := range s.Accounts {
+		if a.Lead != nil {
+			return a.Lead(s, s.seedsAndPins())
+		}
 	}
 	text := human.Plural(s.Runs, "run")
 	if s.Pins > 0 {
@@ -208,21 +206,13 @@ func (s *Summary) pinsNoun() string {
 	return fmt.Sprintf("%s (%d runs)", nounFor(s.Pins, "pin"), s.Pins+s.NearPins)
 }
 
-// lineWithSites is like "one fault at each of 47 call sites passes (212 runs), and 40 random seeds".
-func (s *Summary) lineWithSites() string {
-	sites, seeds := s.Sites.Result(), human.Plural(s.Runs-s.Pins, "random seed")
+// seedsAndPins is like "40 random seeds and 2 pins".
+func (s *Summary) seedsAndPins() string {
+	text := human.Plural(s.Runs-s.Pins, "random seed")
 	if s.Pins > 0 {
-		seeds += " and " + fmt.Sprint(s.Pins, " ", s.pinsNoun())
+		text += " and " + fmt.Sprint(s.Pins, " ", s.pinsNoun())
 	}
-	text := sites.String()
-	if sites.Passes() && s.Accepted > 0 {
-		const format = "one fault at each of %s finds no new failure (%s)"
-		text = fmt.Sprintf(format, human.Plural(len(sites.Sites), "call site"), human.Plural(sites.Runs, "run"))
-	}
-	if sites.Passes() && s.Failed == 0 {
-		return text + ", and " + seeds
-	}
-	return fmt.Sprintf("%s; %s, %d failed", text, seeds, s.Failed)
+	return text
 }
 
 // Text returns a line about the whole sweep, then distinct failures and warnings if there are
@@ -232,12 +222,8 @@ func (s *Summary) Text(details bool) string {
 	b.WriteString(s.line() + s.More)
 	s.writeFailures(&b)
 	if !s.hasFailed() {
-		s.Sites.writeLate(&b)
-		unreached := s.Horizon
-		if s.Trials.Runs > 0 { // trials let the timers fire
-			unreached.Timers = nil
-		}
-		unreached.write(&b)
+		writeLines(&b, gather(s.Accounts, func(a Account) []string { return a.Untried }))
+		s.Horizon.write(&b)
 	}
 	if s.Unchecked && !s.hasFailed() {
 		b.WriteString("\n\t" + withoutChecks)
@@ -261,13 +247,15 @@ func (s *Summary) writeDetails(b *strings.Builder) {
 	for _, e := range s.Excused {
 		b.WriteString("\n\ttolerated: " + e.String())
 	}
-	for _, line := range DescribeCoverage(s.Coverage) {
+	writeLines(b, DescribeCoverage(s.Coverage))
+	writeLines(b, gather(s.Accounts, func(a Account) []string { return a.Details }))
+}
+
+// writeLines adds indented lines to a summary.
+func writeLines(b *strings.Builder, lines []string) {
+	for _, line := range lines {
 		b.WriteString("\n\t" + line)
 	}
-	if s.Sites.Runs() > 0 {
-		writeSites(b, s.Sites.Result().Sites)
-	}
-	s.Failovers.writeDetails(b)
 }
 
 // writeOperations writes a line about how operations have ended, unless there are none.

@@ -3,24 +3,15 @@ package report
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/human"
-	"github.com/hmdsefi/faultline/internal/runner/run"
 )
 
-// Trials is what a search has covered beside its seeds and its call sites. It is zero if there is nothing else.
-type Trials struct {
-	Tried      []artifact.Tried // counts the trials of each sort
-	Runs, Left int              // a trial that has not begun counts as one run that is left
-
-	Notes    []string     // say what a pass leaves out
-	Warnings []run.Remark // the kind of test passes them to [Summary.Warn]
-}
-
-// Account returns lines that say what the search has found, what it has tried, and what is left.
-func (s *Summary) Account() []string {
+// Outline returns lines that say what the search has found, what it has tried, and what is left.
+func (s *Summary) Outline() []string {
 	tried := s.tried()
 	return append([]string{s.verdict(), triedLine(tried)}, progressLines(tried, s.runsLeft(), s.Finish)...)
 }
@@ -39,42 +30,26 @@ func (s *Summary) verdict() string {
 }
 
 func (s *Summary) allRuns() int {
-	return s.Runs + s.NearPins - s.SharedRuns + s.Retries + s.Sites.Runs() + s.Failovers.Runs() + s.Trials.Runs
+	return s.Runs + s.NearPins - s.SharedRuns + s.Retries + s.Accounts.Runs()
 }
 
 // runsLeft returns how many more runs the search is known to need.
-func (s *Summary) runsLeft() int {
-	left := s.Trials.Left
-	if s.Sites != nil {
-		left += s.Sites.Result().Left
-	}
-	return left
-}
+func (s *Summary) runsLeft() int { return s.Accounts.sum(func(a Account) int { return a.Left }) }
 
 // tried counts the cases of each kind that the search has.
-func (s *Summary) tried() (list []artifact.Tried) {
-	add := func(kind string, all, begun int) {
-		if all > 0 {
-			list = append(list, artifact.Tried{Kind: kind, All: all, Begun: begun})
-		}
-	}
-	for _, t := range s.Trials.Tried {
-		add(t.Kind, t.All, t.Begun)
-	}
-	sites, struck := s.Sites.callSites(s.NodeNames), 0
-	for _, site := range sites {
-		if len(site.Passed)+len(site.Failed) > 0 {
-			struck++
-		}
-	}
-	add(nounFor(len(sites), "call site"), len(sites), struck)
-	tried, failovers := s.Failovers.counts(anySituation)
-	add(nounFor(failovers, "failover"), failovers, tried)
+func (s *Summary) tried() []artifact.Tried {
 	seeds := s.Runs - s.Pins
-	add(nounFor(seeds, "random seed"), seeds, seeds)
-	add(nounFor(s.Retries, "repeat")+" with fewer faults", s.Retries, s.Retries)
-	add(s.pinsNoun(), s.Pins, s.Pins)
-	return list
+	list := append(gather(s.Accounts, func(a Account) []artifact.Tried { return a.Tried }),
+		TriedOf("random seed", seeds, seeds),
+		artifact.Tried{Kind: nounFor(s.Retries, "repeat") + " with fewer faults", All: s.Retries, Begun: s.Retries},
+		artifact.Tried{Kind: s.pinsNoun(), All: s.Pins, Begun: s.Pins},
+	)
+	return slices.DeleteFunc(list, func(t artifact.Tried) bool { return t.All == 0 })
+}
+
+// TriedOf counts the cases of one sort. noun names one of them.
+func TriedOf(noun string, all, begun int) artifact.Tried {
+	return artifact.Tried{Kind: nounFor(all, noun), All: all, Begun: begun}
 }
 
 // triedLine is like "tried: 3 pairs of steps, 33 of 57 call sites and 20 random seeds".

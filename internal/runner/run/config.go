@@ -3,6 +3,7 @@ package run
 import (
 	"time"
 
+	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/runner/logs"
 	"github.com/hmdsefi/faultline/internal/runner/origin"
@@ -17,7 +18,7 @@ type Config struct {
 	Branches   []kernel.Branch // ignored in a replay, whose schedule has its own
 	Level      kernel.Level
 	Replay     *fault.Schedule // schedule to replay; nil to draw from the seed
-	Sites      *AtSites        // nil outside the search of call sites; ignored in a replay
+	Experiment Experiment      // nil unless a systematic search has chosen the faults; ignored in a replay
 	Limit      uint64          // stop after that many events; 0 leaves it to the options
 	Until      kernel.Time     // stop then, without the final checks; 0 runs for the whole duration
 	Measure    bool            // time the checks
@@ -49,6 +50,23 @@ type Config struct {
 	Alternatives *simgo.Alternatives // receives what a replay could have chosen; may be nil
 	ListsVisits  bool                // see simgo.Runtime.AllowVisits
 	Overtime     *Overtime           // lets the run go on after a deadline, and receives the result; may be nil
+}
+
+// Name returns the name of a run that is no replay.
+func (c *Config) Name() artifact.Run {
+	name := artifact.Run{Seed: c.Seed, Branches: c.Branches}
+	if c.Experiment != nil {
+		name.Experiment = c.Experiment.Name()
+	}
+	return name
+}
+
+// Aim returns the aim of the experiment. It is zero without one.
+func (c *Config) Aim() Aim {
+	if c.Experiment == nil {
+		return Aim{}
+	}
+	return c.Experiment.Aim()
 }
 
 // Overtime says what becomes of a check of the quiet phase if it has no deadline.

@@ -14,7 +14,6 @@ import (
 	"github.com/hmdsefi/faultline/history"
 	"github.com/hmdsefi/faultline/internal/local"
 	"github.com/hmdsefi/faultline/internal/runner/choice"
-	"github.com/hmdsefi/faultline/internal/runner/failover"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/wording"
 	"github.com/hmdsefi/faultline/kernel"
@@ -34,7 +33,7 @@ type Result struct {
 	Next          Next            // event before which a run with a limit has stopped
 	System        *System         // what the run has left; nil if it was abandoned
 	IsFinal       bool            // every later run would have the same SetupErr
-	Replaced      *AtSites        // names the run that was made in place of Config.Sites; nil if that run stands
+	Replaced      Experiment      // was made in place of Config.Experiment; nil if that run stands
 	ErrorCallHint string          // ends the message if a call of t.Error has failed the run
 	References    References      // zero if the executor makes no reference runs
 	Scenario      Scenario        // zero for other tests
@@ -114,9 +113,9 @@ type System struct {
 	Budget     time.Duration          // replaces the default budget of the test, unless it is 0
 	Reliable   []string               // services whose calls must succeed, unless a script says otherwise
 
-	Survey        *fault.Survey          // nil unless the run has Config.Sites
-	Failovers     func() failover.System // returns what the search of failovers needs; nil in an outline
-	HasColdStarts bool                   // faults may strike in a start-up phase
+	Survey        *fault.Survey  // nil unless an experiment has made one
+	Cluster       func() Cluster // nil in an outline
+	HasColdStarts bool           // faults may strike in a start-up phase
 
 	HasPrograms bool              // nodes run ordinary Go
 	Stalled     bool              // a goroutine of a program was held up

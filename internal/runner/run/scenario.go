@@ -1,31 +1,30 @@
 package run
 
 // Scenario is what the executor of a scenario tells its strategy and its diagnosis. The driver only passes it on.
-// Workers send it as JSON.
 type Scenario struct {
 	// Overtakings lists some runs of a trial, beginning with this run. Only a run that opens such a list has it.
-	Overtakings []Overtaking `json:",omitempty"`
+	Overtakings []Overtaking
 	// Suspect is the code that the run's only fault or hold has struck, if that was in a step that the failure blames.
-	Suspect string `json:"-"`
+	Suspect string
 	// StruckLine is the innermost line of the call that the only fault of a failed run has broken. It may be empty.
-	StruckLine string `json:"-"`
+	StruckLine string
 	// Harmed names the request that a shutdown has dropped, with its response. It may be empty.
-	Harmed string `json:"-"`
+	Harmed string
 	// HasHungUp says that the customer has hung up on a request by itself, which no schedule shows.
-	HasHungUp bool `json:"-"`
+	HasHungUp bool
 	// HasSignaled says that the run has sent SIGTERM as a side of a race, which is no fault of its schedule.
-	HasSignaled bool `json:"-"`
+	HasSignaled bool
 	// HasLeftRace says that the caller of one side of a race has hung up.
-	HasLeftRace bool `json:"-"`
+	HasLeftRace bool
 	// ToleratesFileErrors says that most harm of a file error is only a warning, because the test has not asked for that fault.
-	ToleratesFileErrors bool `json:"-"`
+	ToleratesFileErrors bool
 	// Racers names the steps and the job of a failed race. For a race without those it has the name of the race.
-	Racers []string `json:"-"`
+	Racers []string
 	// OtherJobs has the jobs that have run during a race, apart from the job that is blamed.
-	OtherJobs []string `json:"-"`
+	OtherJobs []string
 }
 
-// Overtaking describes a run in which one step of a pair overtakes the other step.
+// Overtaking describes a run in which one step of a pair overtakes the other step. Workers send it as JSON.
 type Overtaking struct {
 	Leader int  // the side that is held up, 0 or 1
 	AtOnce bool // no side is held up

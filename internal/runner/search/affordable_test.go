@@ -10,7 +10,7 @@ import (
 func TestWorkersGetOnlyTheRunsThatARowAffords(t *testing.T) {
 	for least, want := range map[int]int{0: 3, 20: 19} {
 		all := &seeds{at: func(i int) artifact.Run { return artifact.Run{Seed: uint64(i)} }, end: 100}
-		p := newPlan(10*time.Second, []row{{strategy: all, percent: 100, least: least}})
+		p := newPlan(10*time.Second, []row{{strategy: all, share: 10 * time.Second, least: least}})
 		p.Next()
 		p.Learn(&Outcome{Work: 3 * time.Second})
 		if p.Next(); p.Affordable() != want {

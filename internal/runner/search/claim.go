@@ -9,14 +9,12 @@ import (
 
 // Claim is what a search has covered.
 type Claim struct {
-	Budget    time.Duration            // that the strategies have shared
-	Schedules protocol.Schedules       // of an ordinary test
-	Sites     *report.SiteCoverage     // nil if call sites were not searched
-	Failovers *report.FailoverCoverage // nil if failovers were not searched
-	Trials    report.Trials
-	Unmet     string // why a bound that the user has asked for is not complete; may be empty
+	Budget    time.Duration      // that the strategies have shared
+	Schedules protocol.Schedules // of an ordinary test
+	Accounts  report.Accounts    // of the systematic searches of a system
+	Unmet     string             // why a bound that the user has asked for is not complete; may be empty
 
-	// These fields say what the call sites and the trials have left. Only a plan of [InRounds] has a first round.
+	// These fields say what the searches that can be finished have left.
 	FirstRound, All Remainder
 }
 

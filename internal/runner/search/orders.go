@@ -79,7 +79,7 @@ func (e *orders) Next(left time.Duration) *Run {
 		e.end(nil)
 	default:
 		r, e.learn = e.propose(nil), e.learnRepeat
-		r.required = true
+		r.IsRequired = true
 	}
 	return r
 }
@@ -131,7 +131,7 @@ func (e *orders) record() {
 func (e *orders) learnReduced(o *Outcome) {
 	e.reducedWork += o.Work
 	if o.Failed {
-		e.deep = &Run{Kind: Enumerated, Choices: e.withAnswers(e.found.Implied), Made: o.Result, required: true}
+		e.deep = &Run{Kind: Enumerated, Choices: e.withAnswers(e.found.Implied), Made: o.Result, IsRequired: true}
 		e.deepUntil = e.boundedWork + e.budget/headStart
 	}
 }

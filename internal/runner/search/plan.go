@@ -4,6 +4,8 @@ import (
 	"math"
 	"slices"
 	"time"
+
+	"github.com/hmdsefi/faultline/internal/runner/report"
 )
 
 // unlimited is more work than any search does.
@@ -12,8 +14,8 @@ const unlimited time.Duration = math.MaxInt64 / 8
 // row is a strategy with its limits.
 type row struct {
 	strategy Strategy
-	// percent is the row's share of the budget. The row also gets what the rows above it have left.
-	percent int
+	// share is the row's part of the budget. The row also gets what the rows above it have left.
+	share time.Duration
 	// leaves is the percentage of that work which the row must leave to the rows below.
 	leaves int
 	// lastRound, unless it is 0, ends the row before the first run of a later round. A row below has the same strategy.
@@ -27,30 +29,39 @@ type row struct {
 	asked time.Duration
 	// until, if it is not 0, is the real time since the start at which the driver ends the row.
 	until time.Duration
+	// isLate skips the row if its strategy has made a run in a row above.
+	isLate bool
+}
+
+func percentOf(work time.Duration, percent int) time.Duration {
+	return work / 100 * time.Duration(percent)
 }
 
 func (r *row) includes(next *Run) bool { return r.lastRound == 0 || next.Round <= r.lastRound }
 
 // Plan is a table of strategies, which run from top to bottom. Call [Plan.Next] and [Plan.Learn] in turn.
 type Plan struct {
-	budget     time.Duration
-	rows       []row
-	moreRows   func() []row // returns the rows that follow, when the others have ended; may be nil
-	baseSeed   uint64       // see [Plan.BaseSeed]
-	enumerated int          // the percentage of the budget that the call sites and the trials get
+	budget   time.Duration
+	rows     []row
+	moreRows func() []row // returns the rows that follow, when the others have ended; may be nil
+	baseSeed uint64       // see [Plan.BaseSeed]
 
-	current        int             // row
-	granted        time.Duration   // the shares of the rows up to the current row
-	spent          time.Duration   // of those shares
-	isPaid         map[string]bool // the names of work that runs share
-	rowWork        time.Duration
-	reserved       time.Duration // see row.leaves
-	runs           map[Strategy]int
-	work           map[Strategy]time.Duration // of those runs
-	enumeratedWork time.Duration              // of the first seed, the call sites and the trials
-	dropped        []Kind
-	isCut          bool // the driver has ended the row
-	proposed       *Run // nil before Next
+	searches      []*systematic // of a system, in the order of its summary
+	finitePercent int           // the share of the searches that can be finished
+	finiteWork    time.Duration // of the first seed and those searches
+
+	current  int             // row
+	granted  time.Duration   // the shares of the rows up to the current row
+	spent    time.Duration   // of those shares
+	isPaid   map[string]bool // the names of work that runs share
+	rowWork  time.Duration
+	reserved time.Duration // see row.leaves
+	runs     map[Strategy]int
+	work     map[Strategy]time.Duration // of those runs
+	dropped  []*Search
+	deadline time.Duration // of the row in real time; 0 until it is asked for
+	isCut    bool          // the driver has ended the row
+	proposed *Run          // nil before Next
 }
 
 func newPlan(budget time.Duration, rows []row) *Plan {
@@ -60,13 +71,18 @@ func newPlan(budget time.Duration, rows []row) *Plan {
 }
 
 func (p *Plan) enter(i int) {
-	p.current, p.rowWork, p.reserved, p.isCut, p.proposed = i, 0, 0, false, nil
+	p.current, p.rowWork, p.reserved, p.deadline, p.isCut, p.proposed = i, 0, 0, 0, false, nil
 	if i == len(p.rows) && p.moreRows != nil {
 		p.rows, p.moreRows = append(p.rows, p.moreRows()...), nil
 	}
-	if i < len(p.rows) {
-		p.granted += p.budget / 100 * time.Duration(p.rows[i].percent)
-		p.reserved = max(p.granted-p.spent, 0) / 100 * time.Duration(p.rows[i].leaves)
+	if i == len(p.rows) {
+		return
+	}
+	r := p.row()
+	p.granted += r.share
+	p.reserved = percentOf(max(p.granted-p.spent, 0), r.leaves)
+	if r.isLate && p.runs[r.strategy] > 0 {
+		p.SkipRow()
 	}
 }
 
@@ -92,13 +108,15 @@ func (p *Plan) runsLeft() int {
 }
 
 // isRequired reports whether a run of the current row is made even if the row has no work left.
-func (p *Plan) isRequired(r *Run) bool { return r.required || p.runs[p.row().strategy] < p.row().least }
+func (p *Plan) isRequired(r *Run) bool {
+	return r.IsRequired || p.runs[p.row().strategy] < p.row().least
+}
 
 // Next returns the next run, or nil at the end of the plan. It returns the same run until the plan is told of it.
 func (p *Plan) Next() *Run {
 	for p.proposed == nil && p.current < len(p.rows) {
 		r := p.row().strategy.Next(p.left())
-		isInRow := r != nil && !slices.Contains(p.dropped, r.Kind) && p.row().includes(r) && p.runsLeft() > 0
+		isInRow := r != nil && !slices.Contains(p.dropped, r.Search) && p.row().includes(r) && p.runsLeft() > 0
 		if isInRow && (p.left() > 0 || p.isRequired(r)) {
 			p.proposed = r
 		} else {
@@ -110,6 +128,7 @@ func (p *Plan) Next() *Run {
 
 // Learn takes the outcome of the next run.
 func (p *Plan) Learn(o *Outcome) {
+	r := p.Next()
 	for name, work := range o.References.SharedWork {
 		if !p.isPaid[name] {
 			p.isPaid[name] = true
@@ -119,8 +138,15 @@ func (p *Plan) Learn(o *Outcome) {
 	p.row().strategy.Learn(o)
 	p.runs[p.row().strategy]++
 	p.work[p.row().strategy] += o.Work
-	if r := p.proposed; r != nil && (r.Kind == AtSites || r.Kind == Trial || r.Kind == Random && r.Index == 0) {
-		p.enumeratedWork += o.Work
+	isFirstSeed := r.Kind == Random && r.Index == 0
+	if isFirstSeed || r.Search != nil && !r.Search.IsEndless {
+		p.finiteWork += o.Work
+	}
+	for _, s := range p.searches {
+		// If go test has left the first seed out, it may have selected any search.
+		if slices.Contains(o.Fitting, s.search.Name) || isFirstSeed && o.IsLeftOut {
+			s.begin(r.Index)
+		}
 	}
 	p.Retry(o)
 }
@@ -136,8 +162,8 @@ func (p *Plan) Retry(o *Outcome) {
 	}
 }
 
-// Drop skips all rows that propose some kinds of run.
-func (p *Plan) Drop(kinds ...Kind) { p.dropped = append(p.dropped, kinds...) }
+// Drop skips all rows of some searches.
+func (p *Plan) Drop(searches ...*Search) { p.dropped = append(p.dropped, searches...) }
 
 // SkipRow passes the work of the current row on to the next row.
 func (p *Plan) SkipRow() { p.enter(p.current + 1) }
@@ -153,8 +179,8 @@ func (p *Plan) Cut() bool {
 
 // Waiting returns how many runs are known ahead of time, with the next run. It is 0 if each run depends on the last.
 func (p *Plan) Waiting() int {
-	if s, ok := p.row().strategy.(foreseeing); ok {
-		return s.waiting()
+	if s, ok := p.row().strategy.(Foreseeing); ok {
+		return s.Waiting()
 	}
 	return 0
 }
@@ -172,10 +198,16 @@ func (p *Plan) Affordable() int {
 }
 
 // Ahead returns the nth of the runs that are waiting, from 0.
-func (p *Plan) Ahead(n int) *Run { return p.row().strategy.(foreseeing).ahead(n) }
+func (p *Plan) Ahead(n int) *Run { return p.row().strategy.(Foreseeing).Ahead(n) }
 
-// Until returns the real time since the start at which the current row must end, or 0.
-func (p *Plan) Until() time.Duration { return p.row().until }
+// IsOverdue reports whether the current row has used its real time. now counts from the start of the plan.
+func (p *Plan) IsOverdue(now time.Duration) bool {
+	r := p.row()
+	if p.deadline == 0 {
+		p.deadline = r.until - percentOf(max(r.until-now, 0), r.leaves)
+	}
+	return r.until > 0 && now >= p.deadline
+}
 
 // IsAsked reports whether the user has asked for the current row's runs, whatever the budget.
 func (p *Plan) IsAsked() bool { return p.row().asked > 0 }
@@ -200,8 +232,12 @@ func (p *Plan) Claim() *Claim {
 			r.strategy.Claim(c)
 		}
 	}
-	done := max(p.enumeratedWork, p.budget/100*time.Duration(p.enumerated)) // a watchdog can end a row early
-	c.FirstRound.estimate(done, p.enumerated)
-	c.All.estimate(done, p.enumerated)
+	place := func(a report.Account) int {
+		return slices.IndexFunc(p.searches, func(s *systematic) bool { return s.search.Name == a.Search })
+	}
+	slices.SortFunc(c.Accounts, func(a, b report.Account) int { return place(a) - place(b) })
+	done := max(p.finiteWork, percentOf(p.budget, p.finitePercent)) // a watchdog can end a row early
+	c.FirstRound.estimate(done, p.finitePercent)
+	c.All.estimate(done, p.finitePercent)
 	return c
 }

@@ -86,7 +86,7 @@ func (e *statements) Claim(c *Claim) {
 func (e *statements) alternativesOf(order *local.Order) *simgo.Alternatives {
 	e.classes[order.Class()], e.partial = true, e.partial || order.Partial
 	found := &simgo.Alternatives{Path: order.Path}
-	slices.SortStableFunc(order.Forks, func(a, b local.Fork) int { return falseFirst(a.OfAnswer, b.OfAnswer) })
+	slices.SortStableFunc(order.Forks, func(a, b local.Fork) int { return enumerate.FalseFirst(a.OfAnswer, b.OfAnswer) })
 	for _, fork := range order.Forks {
 		if !e.states[fork.State] {
 			e.states[fork.State] = true

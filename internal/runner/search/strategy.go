@@ -1,5 +1,5 @@
 // Package search decides which runs a test makes. A [Strategy] proposes runs, and a [Plan] divides the test's budget
-// among a table of strategies. The tables are in policy.go.
+// among them. A [System] makes the plan of a system from a [Table] of shares, and [ForTest] makes that of an ordinary test.
 //
 // Nothing here makes a run, reports a failure or reads a clock. The driver in package driver does that. The budget is
 // counted in work, an estimate of CPU time from what the runs do, so a test has the same runs on every machine.
@@ -7,13 +7,11 @@ package search
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/runner/choice"
-	"github.com/hmdsefi/faultline/internal/runner/failover"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
@@ -30,12 +28,13 @@ type Strategy interface {
 	Claim(*Claim)
 }
 
-// foreseeing is a strategy that knows its next runs without their outcomes, so workers can make them ahead of time.
-type foreseeing interface {
-	// waiting returns how many runs are known, with the run that was proposed last.
-	waiting() int
-	// ahead returns the nth of those runs, from 0.
-	ahead(n int) *Run
+// Foreseeing is a strategy that knows its next runs without their outcomes, so workers can make them ahead of time.
+type Foreseeing interface {
+	Strategy
+	// Waiting returns how many runs are known, with the run that was proposed last.
+	Waiting() int
+	// Ahead returns the nth of those runs, from 0. An outcome may add runs before it, or remove it.
+	Ahead(n int) *Run
 }
 
 // Kind says what decides a run.
@@ -46,12 +45,10 @@ const (
 	Given      Kind = iota // an entry of a list that the driver has, such as a pin
 	Random                 // a seed
 	Enumerated             // choices that differ from the default schedule of an ordinary test
-	AtSites                // a seed whose only faults are at certain calls
-	Trial                  // a run of [Trials], such as two steps at once
-	Failover               // a seed whose only faults take servers away
+	Systematic             // a seed with the experiment of a [Search]
 )
 
-// Round is a part of a search, see [InRounds].
+// Round is a part of a search. A [Turn] can end with a round.
 type Round uint8
 
 // The rounds, in their order.
@@ -65,10 +62,8 @@ const (
 type Run struct {
 	Kind  Kind
 	Index int          // of a given run in its list, or how many random runs have come before
-	Name  artifact.Run // of a random run, or of a run at call sites
+	Name  artifact.Run // of a random or a systematic run
 	Heavy bool         // the budget does not afford to repeat this random run
-
-	Round Round // only [InRounds] reads it
 
 	// These fields are for an enumerated run.
 	Choices      []kernel.Choice
@@ -77,11 +72,17 @@ type Run struct {
 	Tentative    bool                // its failure is not reported yet, because the strategy looks for a simpler run
 	Made         *run.Result         // a tentative failure that is to be reported now, without another run
 
-	// These fields are for a run at call sites.
-	Sites      *run.AtSites
-	KnownSites []string // need no more trials
+	// These fields are for a systematic run.
+	Experiment run.Experiment
+	Round      Round
+	Search     *Search // the plan sets it
 
-	required bool // it is made even if the budget is spent
+	IsRequired bool // it is made even if the budget is spent
+}
+
+// RunOf returns the run of a seed with an experiment.
+func RunOf(seed uint64, e run.Experiment) *Run {
+	return &Run{Kind: Systematic, Name: artifact.Run{Seed: seed, Experiment: e.Name()}, Experiment: e}
 }
 
 // EnumerationSeed is the seed of all enumerated runs. They draw random numbers, the order of maps and the order of
@@ -111,17 +112,9 @@ type Outcome struct {
 	MayBeAccepted bool           `json:"-"` // its failure need not fail the test
 	Work          time.Duration  // a strategy may add work that only it knows of
 	Budget        time.Duration  `json:",omitempty"` // replaces the default budget, unless it is 0
-	HasSites      bool           // the system has ordinary programs, and rules for faults at their calls
-	HasPrograms   bool           // the system has ordinary programs
-	HasFailovers  bool           // it has two or more servers, and rules that take one away; only set for the first seeds
 	References    run.References `json:",omitzero"`
-	Scenario      run.Scenario   `json:",omitzero"`
-
-	// These fields are for a run at call sites that has passed.
-	LastFault fault.Outcome `json:",omitempty"`
-	Revealed  []fault.Trial `json:",omitempty"` // for the sites that were not known
-
-	Failover *failover.Observation `json:",omitempty"` // of a run of that search; nil if it has not ended
+	Fitting       []string       `json:",omitempty"` // see [List.Fitting]
+	Observation   Observation    `json:",omitzero"`  // of a systematic run
 
 	Result      *run.Result `json:"-"` // nil if a worker has seen the run pass
 	Allocations Allocations `json:"-"` // of a measured run
@@ -132,14 +125,7 @@ type Allocations struct{ Objects, Bytes uint64 }
 
 // OutcomeOf returns the outcome of a run that has ended with x.
 func OutcomeOf(r *Run, x *run.Result) *Outcome {
-	o := &Outcome{
-		Failed:     x.Failure != nil || x.SetupErr != nil,
-		Work:       x.Work(),
-		HasSites:   x.System != nil && x.System.HasSites(),
-		References: x.References,
-		Scenario:   x.Scenario,
-		Result:     x,
-	}
+	o := &Outcome{Failed: x.Failure != nil || x.SetupErr != nil, Work: x.Work(), References: x.References, Result: x}
 	if x.References.SharedWork != nil && x.Failure != nil {
 		// A replay looks for the cause of a difference from the references.
 		// The charge is flat, because the number of replays depends on earlier findings.
@@ -148,33 +134,12 @@ func OutcomeOf(r *Run, x *run.Result) *Outcome {
 	if r.Kind == Random && x.System != nil { // the other kinds of run share one seed
 		o.Work += x.System.KeyWork
 	}
-	if x.System != nil && x.SetupErr == nil {
-		o.Budget = x.System.Budget
-		o.observeFailovers(r, x.System)
-	}
-	if o.Failed || r.Sites == nil || len(r.Sites.Faults) == 0 {
+	if x.System == nil || x.SetupErr != nil {
 		return o
 	}
-	last := r.Sites.Faults[len(r.Sites.Faults)-1]
-	for _, f := range x.System.Injector.Faults() {
-		if id, _, _ := strings.Cut(f.ID, "/"); id == last.ID { // a fault of the start-up phase has a suffix
-			o.LastFault = f.Outcome
-		}
-	}
-	if len(r.Sites.Faults) == 1 { // no run has a third fault
-		o.Revealed, _ = x.System.Survey.Trials(0, r.KnownSites)
+	o.Budget = x.System.Budget
+	if r.Experiment != nil {
+		o.Observation.Value = r.Experiment.Observe(x)
 	}
 	return o
-}
-
-// observeFailovers adds what the search of failovers learns from a run.
-func (o *Outcome) observeFailovers(r *Run, s *run.System) {
-	o.HasPrograms = s.HasPrograms
-	switch {
-	case s.Failovers == nil:
-	case r.Kind == Random && r.Index < LeastSeeds:
-		o.HasFailovers = len(s.Failovers().Takedowns) > 0
-	case r.Kind == Failover:
-		o.Failover = failover.Observe(failover.Parse(r.Sites.Name()), s.Failovers(), s.History, s.Injector.Faults())
-	}
 }

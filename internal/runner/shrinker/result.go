@@ -42,7 +42,7 @@ func reduction(from, to *fault.Schedule) string {
 	if slices.ContainsFunc(to.Choices, choice.OfScheduler) {
 		noun = "random scheduling and I/O decision"
 	}
-	if slices.ContainsFunc(to.Choices, choice.IsTrial) || len(to.Choices) == 1 && to.Choices[0].Point == choice.Failover {
+	if slices.ContainsFunc(to.Choices, choice.IsTrial) || len(to.Choices) == 1 && to.Choices[0].Point == choice.AroundOutage {
 		noun = "choice"
 	}
 	var parts []string

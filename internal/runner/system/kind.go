@@ -7,6 +7,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/pins"
 	"github.com/hmdsefi/faultline/internal/runner/search"
+	"github.com/hmdsefi/faultline/internal/runner/searches"
 	"github.com/hmdsefi/faultline/internal/runner/variant"
 )
 
@@ -24,12 +25,13 @@ type Kind struct {
 func (k *Kind) Prepare(s *driver.Sweep) (_ driver.Policy, err error) {
 	k.Sweep = s
 	k.accepted, err = accept.Read(s.Test)
-	wantsSites := s.Env.Sites != env.SitesOff && s.SeedCount() >= search.LeastSeeds
+	wantsSearches := s.Env.Sites != env.SitesOff && s.SeedCount() >= search.LeastSeeds
 	hasBudget := s.Env.OwnSeeds() && (s.HasDefaultSeeds || s.IsEndless())
 	mustStop := s.Env.KeepGoing != nil && !*s.Env.KeepGoing
 	k.HasOverview = hasBudget && !mustStop
 	policy := driver.Policy{
-		Enumerates:          wantsSites || s.Env.OnlySites(),
+		Enumerates:          wantsSearches || s.Env.OnlySites(),
+		Searches:            searches.OfRun,
 		Accepted:            k.accepted,
 		GoesOnAfterFindings: k.HasOverview,
 	}
@@ -38,7 +40,10 @@ func (k *Kind) Prepare(s *driver.Sweep) (_ driver.Policy, err error) {
 
 // Plan implements [driver.Kind].
 func (*Kind) Plan(settings search.Settings) *driver.Search {
-	return &driver.Search{Plan: search.ForSystem(settings)}
+	if settings.SeedsFirst {
+		return &driver.Search{Plan: searches.ForExpectFailure().Plan(settings)}
+	}
+	return &driver.Search{Plan: searches.ForRun().Plan(settings)}
 }
 
 // Near implements [driver.Kind].

@@ -41,7 +41,7 @@ func Choice(c kernel.Choice, http string) string {
 		text = "requests or jobs overlap"
 	case c.Point == choice.Trial:
 		text = "the client sends the requests of this check"
-	case c.Point == choice.Failover:
+	case c.Point == choice.AroundOutage:
 		text = "the client sends its steps before, during and after the outage"
 	case strings.HasPrefix(c.Point, choice.UpgradePrefix):
 		text = fmt.Sprintf("the run begins with the old release, commit %.10s", c.Point[len(choice.UpgradePrefix):])

@@ -29,7 +29,8 @@ type Result struct {
 // execution is a run in progress.
 type execution struct {
 	World
-	recipe Recipe
+	recipe     Recipe
+	conditions run.Conditions // of the experiment; zero without one
 
 	progress atomic.Uint64          // events that have begun, for the watchdog
 	activity atomic.Pointer[string] // what runs outside of events, for the watchdog

@@ -4,7 +4,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hmdsefi/faultline/internal/runner/failover"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/logs"
 	"github.com/hmdsefi/faultline/internal/runner/run"
@@ -42,8 +41,7 @@ func (e *execution) needsRehearsal() bool {
 
 // rehearse fills r.Rehearsal. It returns nil, or a run that has hung or has a wrong setup.
 func (r Recipe) rehearse(deadline time.Time) (broken *Result) {
-	withoutFaults := &run.AtSites{Phase: run.Phase(failover.Run{}.Name())}
-	r.Config = run.Config{Seed: startup.FirstSeed, Sites: withoutFaults, Display: r.Display, Silent: r.Display != logs.Labeled}
+	r.Config = run.Config{Seed: startup.FirstSeed, Display: r.Display, Silent: r.Display != logs.Labeled}
 	r.Options.MaxDelay = -1 // stalls are faults too: they would slow the system down, and spoil the measurements
 	r.isRehearsal = true
 	x := r.executeReseeded(deadline)

@@ -85,7 +85,7 @@ func (e *execution) watchCalls() {
 	if e.Plan.NeedsCalls() {
 		e.Machines.Injector.WatchCalls()
 	}
-	if failOnLeaks := e.recipe.Options.FailOnLeaks; failOnLeaks || e.Plan.OnlySurveys() {
+	if failOnLeaks := e.recipe.Options.FailOnLeaks; failOnLeaks || e.conditions.OnlySurveys {
 		e.connections = connections.Watch(e.Machines, failOnLeaks, e.Programs.AddRemark)
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/hmdsefi/faultline/internal/runner/failover"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/origin"
 	"github.com/hmdsefi/faultline/internal/runner/run"
@@ -59,7 +58,6 @@ type Recipe struct {
 
 	isFirstStart   bool
 	isRehearsal    bool
-	failover       *failover.Run // takes the place of Sites; nil for other runs
 	onFirstProgram func()
 }
 
@@ -92,7 +90,13 @@ type World struct {
 // newExecution returns a run with an empty world.
 func newExecution(r Recipe) *execution {
 	programs.RefuseNesting()
-	e := &execution{recipe: r.withFailover()}
+	e := &execution{recipe: r}
+	if r.Replay != nil {
+		e.recipe.Experiment = nil
+	} else if r.Experiment != nil {
+		e.conditions = r.Experiment.Conditions()
+		e.recipe.Branches = e.conditions.Branches
+	}
 	e.rehearsal, e.isRehearsal = cmp.Or(r.Rehearsal, new(Rehearsal)), r.isRehearsal
 	cfg := e.kernelConfig()
 	var rt *simgo.Runtime
@@ -184,18 +188,20 @@ func (e *execution) assemble(rt *simgo.Runtime, branches []kernel.Branch) {
 		OnFirst:        r.onFirstProgram,
 	})
 	e.Programs.Configure(r.Config, opt.MaxDelay)
-	r.aimStalls(rt)
+	if from := e.conditions.StallsFrom; from > 0 && rt != nil {
+		rt.AimStalls(from)
+	}
 	e.Services = services.New(e.Sim, &e.activity)
 	source := plan.Source{
 		Replay:       r.Replay,
 		FaultsOnly:   r.FaultsOnly,
 		Scripted:     r.Scripted,
-		Sites:        r.Sites,
-		Failover:     r.failover,
+		Experiment:   r.Experiment,
+		Conditions:   e.conditions,
 		Reseed:       r.Reseed,
 		Branches:     branches,
 		Unrestricted: opt.Unrestricted,
-		SkipsScript:  r.isRehearsal,
+		HasNoFaults:  r.isRehearsal,
 	}
 	e.Plan = plan.New(opt.Phases, source, e.Machines, e.Programs, e.Services)
 	e.Clients = clients.New(e.Sim, e.Programs, e.Plan)

@@ -150,7 +150,7 @@ func (r *runner) checkOnce(c run.Config, isPatient bool) *run.Result {
 			r.upgrades.AddReferencesOf(r.upgrade)
 		case p.ConfirmGuesses(r.references):
 			r.player = p // The reference runs have had players of their own.
-			x.Scenario, x.References = p.Result(c.Sites)
+			x.Scenario, x.References = p.Result(c.Aim())
 			p.AddLastRemarks(&x.System.Tally)
 			return x
 		}

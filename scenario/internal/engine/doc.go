@@ -17,7 +17,7 @@
 //	play        makes one run of the search
 //	streams     plans and plays the trials of subscribers
 //	upgrade     learns, plans and plays upgrades
-//	strategy    orders the runs
+//	strategy    names and orders the runs of the trials
 //
 // Package judge decides whether a run is right, and package findings explains a failure.
 package engine

@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -38,7 +37,7 @@ func (r *runner) nearInTrial(t *trial.Trial) (nearby []pins.Nearby) {
 	for i, planned := range r.runsOf(t) {
 		near := pins.Nearby{Schedule: planned.Schedule, How: "in another run of the same steps"}
 		if slices.Contains(r.catalog.Trials, t) {
-			near.Sites = &run.AtSites{Phase: run.Phase(fmt.Sprint(strategy.PhasePrefix, t.ID(), ".", i))}
+			near.Experiment = &strategy.Run{Trial: t.ID(), Index: i}
 		}
 		nearby = append(nearby, near)
 	}

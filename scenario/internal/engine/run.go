@@ -6,8 +6,6 @@ import (
 	"maps"
 	"net"
 	"slices"
-	"strconv"
-	"strings"
 	"testing"
 	"time"
 
@@ -18,7 +16,6 @@ import (
 	"github.com/hmdsefi/faultline/internal/previous"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
-	"github.com/hmdsefi/faultline/internal/runner/search"
 	"github.com/hmdsefi/faultline/internal/runner/world"
 	"github.com/hmdsefi/faultline/internal/runner/world/draws"
 	"github.com/hmdsefi/faultline/kernel"
@@ -96,24 +93,6 @@ type runner struct {
 	skipsRestart bool     // see run.Config.SkipsRestart
 }
 
-// Strategy implements [findings.Engine].
-func (r *runner) Strategy(baseSeed uint64) search.Trials {
-	return trialSearch{strategy.New(r.model, &r.catalog, baseSeed), r}
-}
-
-// trialSearch is the strategy of the trials, whose claim also covers the upgrades.
-type trialSearch struct {
-	*strategy.Strategy
-	runner *runner
-}
-
-// Claim says what the search has tried, and what the comparison leaves out.
-func (s trialSearch) Claim(c *search.Claim) {
-	if s.Strategy.Claim(c); s.runner.catalog.Trials != nil {
-		s.runner.upgrades.Claim(&c.Trials)
-	}
-}
-
 // Wrap implements [findings.Engine].
 func (r *runner) Wrap(execute run.Executor) run.Executor {
 	r.execute = execute
@@ -144,11 +123,11 @@ func (r *runner) start() time.Duration {
 
 // dispatch makes a run that the sweep asks for.
 func (r *runner) dispatch(c run.Config) *run.Result {
-	name, isNamed := strings.CutPrefix(c.Sites.Name(), strategy.PhasePrefix)
+	named, isOfTrial := c.Experiment.(*strategy.Run)
 	switch {
 	case r.references.Broken != nil || r.model.Failure != nil: // the run reports that
-	case c.Replay == nil && isNamed:
-		return r.checkTrial(c, name)
+	case c.Replay == nil && isOfTrial:
+		return r.checkTrial(c, *named)
 	case trial.IsIn(c.Replay) && !upgrade.IsIn(c.Replay):
 		c.Replay = r.catalog.WithTodaysSteps(c.Replay)
 		a, ok := r.catalog.AttemptIn(c.Replay)
@@ -162,29 +141,27 @@ func (r *runner) dispatch(c run.Config) *run.Result {
 	return r.Check(c)
 }
 
-// checkTrial makes the run of a trial with a name such as "1f0c22ab.7".
-func (r *runner) checkTrial(c run.Config, name string) *run.Result {
-	id, number, _ := strings.Cut(name, ".")
-	i := slices.IndexFunc(r.catalog.Trials, func(t *trial.Trial) bool { return t.ID() == id })
+// checkTrial makes a run of a trial.
+func (r *runner) checkTrial(c run.Config, named strategy.Run) *run.Result {
+	i := slices.IndexFunc(r.catalog.Trials, func(t *trial.Trial) bool { return t.ID() == named.Trial })
 	if i < 0 {
-		err := fmt.Errorf("scenario: the steps of the run %s%s have changed; run the test without a seed", strategy.PhasePrefix, name)
-		return &run.Result{SetupErr: err}
+		return &run.Result{SetupErr: fmt.Errorf("scenario: the steps of the run %s have changed; run the test without a seed", named.Name())}
 	}
 	t := r.catalog.Trials[i]
-	n, _ := strconv.Atoi(number) // artifact.ParseRun has checked it
-	runs, listed := r.runsUpTo(t, n)
-	named := trial.Run{Schedule: &fault.Schedule{Seed: reference.UsualSeed}}
+	runs, listed := r.runsUpTo(t, named.Index)
+	planned := trial.Run{Schedule: &fault.Schedule{Seed: reference.UsualSeed}}
 	if len(runs) > 0 {
-		named = runs[min(n, len(runs)-1)] // a fix can remove places
+		planned = runs[min(named.Index, len(runs)-1)] // a fix can remove places
 	}
-	c.Replay, c.Sites = named.Schedule, &run.AtSites{Phase: c.Sites.Phase, Step: cmp.Or(named.Step, t.Name), Suspect: named.Suspect}
+	named.Step, named.Suspect = cmp.Or(planned.Step, t.Name), planned.Suspect
+	c.Replay, c.Experiment = planned.Schedule, &named
 	check := r.kindOf(t).check
 	if check == nil {
 		check = r.Check
 	}
 	x := check(c)
 	if serial, ok := r.planner.FailedOrder(t, r.lastFailure()); ok { // The story of that order needs no race.
-		c.Replay, c.Sites.Suspect = serial.Schedule, ""
+		c.Replay, named.Suspect = serial.Schedule, ""
 		x = check(c)
 	}
 	if listed != nil && x.References.SharedWork != nil {
@@ -341,7 +318,7 @@ func (r *runner) prepare(p *play.Player) (act func()) {
 	case isFailover(plan):
 		prepareFailover(m, p.System)
 		return func() { p.Play(a, play.SendAroundOutage) }
-	case plan.Sites != nil:
+	case plan.Experiment != nil:
 		plan.SetLengths(m.FaultPhase()+m.SlowJobTime(), m.Settle)
 	default:
 		plan.SetLengths(m.FaultPhase(), m.Settle)

@@ -97,8 +97,8 @@ func (f *inquiry) mayHaveOverlapped() bool {
 
 // needsItsFault reports whether the run has one fault, and the search has seen it pass without that fault.
 func (f *inquiry) needsItsFault() bool {
-	at := f.Config.Sites
-	isOfSearch := at != nil && at.Step != "" && len(at.Faults) == 1 && f.Config.Replay == nil
+	aim := f.Config.Aim()
+	isOfSearch := aim.Step != "" && aim.Fault != "" && f.Config.Replay == nil
 	return isOfSearch && len(f.Result.System.Injector.Faults()) == 1 && f.Cause.Trigger > finding.Race
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/pins"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/search"
+	"github.com/hmdsefi/faultline/internal/runner/searches"
 	"github.com/hmdsefi/faultline/internal/runner/system"
 	"github.com/hmdsefi/faultline/scenario/internal/judge"
 	"github.com/hmdsefi/faultline/scenario/internal/script"
@@ -25,8 +26,10 @@ import (
 type Engine interface {
 	// Wrap returns the executor of the test. It may make more runs than it is asked for.
 	Wrap(run.Executor) run.Executor
-	// Strategy returns the trials, which take turns with the call sites.
-	Strategy(baseSeed uint64) search.Trials
+	// Trials returns the search that takes turns with the call sites.
+	Trials() *search.Search
+	// Warnings says why the test may show little. hasTrials says that the search has made some run of a trial.
+	Warnings(hasTrials bool) []run.Remark
 	// Near returns the schedules that a pin may mean after the steps have changed, and how each differs from the pin.
 	Near(pin *fault.Schedule) []pins.Nearby
 	// Script returns the steps and the reads that the test lists. It returns nil before the first run.
@@ -43,11 +46,9 @@ type Kind struct {
 	system.Kind
 	Engine Engine
 
+	trials   *search.Search
 	watchdog *driver.Watchdog
 }
-
-// defaultBudget is far larger than the budgets of other tests.
-const defaultBudget = 2 * time.Minute
 
 // The search may use this many times its budget of CPU time. The work of a scenario is close to its CPU time.
 const watchdogFactor, leastWatchdog = 3, 3 * time.Second
@@ -60,12 +61,13 @@ func (k *Kind) Prepare(s *driver.Sweep) (driver.Policy, error) {
 	policy, err := k.Kind.Prepare(s)
 	policy.References, policy.Postpones, policy.HasShortSchedules = k.Engine, true, true
 	policy.HasExactNeighbors, policy.Means, policy.OwnFaults = true, k.means, ownFaults
+	k.trials = k.Engine.Trials()
+	policy.Searches = searches.OfScenario(k.trials)
 	policy.KnownFailures = k.Engine.FailedReferences
 	k.HasOverview, policy.GoesOnAfterFindings = true, false // Options.KeepGoing decides
 
 	execute := k.Engine.Wrap(s.Options.Execute)
 	s.Options.Execute = func(c run.Config, deadline time.Time) *run.Result { return k.forReports(execute(c, deadline)) }
-	s.Summary.NodeNames = nodeNames
 	s.Summary.ExpectsRefusals = true // a scenario checks its steps itself
 	s.Summary.NeedsExamples = true
 	s.Summary.HasSites = true // faultline sweep must enumerate its trials, even if it has no faults
@@ -85,7 +87,7 @@ func (k *Kind) forReports(x *run.Result) *run.Result {
 
 // Plan implements [driver.Kind].
 func (k *Kind) Plan(settings search.Settings) *driver.Search {
-	plan := search.InRounds(settings, defaultBudget, k.Engine.Strategy(settings.BaseSeed))
+	plan := searches.ForScenario(k.trials).Plan(settings)
 	k.watchdog = driver.NewWatchdog(max(watchdogFactor*plan.Budget(), leastWatchdog), protocol.SweepsAccept())
 	k.watchdog.FreeRuns = 1 // the first run also starts the services
 	s := &driver.Search{Plan: plan, Watchdog: k.watchdog}
@@ -99,7 +101,7 @@ func (k *Kind) Plan(settings search.Settings) *driver.Search {
 func (k *Kind) Summarize(end driver.Ending) {
 	s := k.Sweep
 	s.T.Helper()
-	hasTrials := len(end.Claim.Trials.Tried) > 0 // or else the reference runs have failed
+	trials, hasTrials := end.Claim.Accounts.Of(k.trials.Name) // they have no account if the reference runs have failed
 	hasAccount := hasTrials && s.Env.OwnSeeds()
 	var untried []string
 	// A small number of seeds is easily set for another reason.
@@ -112,16 +114,19 @@ func (k *Kind) Summarize(end driver.Ending) {
 			"a larger %sBUDGET lets it go on", watchdogFactor, env.Prefix))
 	}
 	if hasAccount {
-		untried = append(untried, k.warnOfSetup(end.Claim.Trials.Warnings)...)
+		untried = append(untried, k.warnOfSetup(k.Engine.Warnings(trials.Runs > 0))...)
 	}
 	if hasTrials && end.Enumerates {
 		untried = append(untried, k.progress(end))
 	}
 	s.Summary.Finish = strings.Join(untried, "; ")
 	if hasAccount {
-		s.Summary.Trials = end.Claim.Trials
-		s.Summary.Trials.Notes = append(s.Summary.Trials.Notes, s.Summary.Sites.Limits()...)
-		s.Summary.Lines = s.Summary.Account()
+		s.Summary.Lines = s.Summary.Outline()
+	} else if hasTrials { // a replay says nothing of the trials
+		s.Summary.Accounts = nil
+	}
+	if trials.Runs > 0 { // they let the timers fire
+		s.Summary.Horizon.Timers = nil
 	}
 	k.Publish(end)
 }

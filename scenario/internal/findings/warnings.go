@@ -4,11 +4,12 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/history"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/search"
+	"github.com/hmdsefi/faultline/internal/runner/searches/sites"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/scenario/internal/system"
 )
@@ -45,7 +46,7 @@ func exampleOf(warning *run.Remark, x *run.Result) (e run.Example) {
 // faults replays them. It returns the texts that have no line. Those say what the search has not tried.
 func (k *Kind) warnOfSetup(warnings []run.Remark) (untried []string) {
 	s := k.Sweep
-	plain := artifact.Run{Seed: 1, Sites: string(run.WorkPhase)}
+	plain := search.RunOf(1, &sites.Run{Phase: run.WorkPhase}).Name
 	for _, r := range warnings {
 		if r.Example.Place = cmp.Or(r.Example.Place, anyPlace.FindString(r.Text)); r.Example.Place == "" {
 			untried = append(untried, r.Text)

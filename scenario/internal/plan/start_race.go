@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
-	worldplan "github.com/hmdsefi/faultline/internal/runner/world/plan"
+	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/scenario/internal/client"
 	"github.com/hmdsefi/faultline/scenario/internal/model"
@@ -57,7 +57,7 @@ func (p *Planner) RunsOfStartRace(t *trial.Trial) []trial.Run {
 			continue
 		}
 		if m.Starts.HasPhase {
-			hold.Fault = worldplan.InStartUp(hold.Fault)
+			hold.Fault = run.InStartUp(hold.Fault)
 		}
 		planned := trial.Attempt{Trial: t}.Plan(hold.IsLikely)
 		planned.Rank, planned.Schedule.Faults = hold.Rank, []fault.Fault{hold.Fault}

@@ -203,8 +203,8 @@ type Mode struct {
 // FailsCallAgain reports whether the run makes a call fail again.
 func (m Mode) FailsCallAgain() bool { return m.RepeatsFault || m.IsControl }
 
-// Result returns what the search needs to know of a run. at may be nil.
-func (p *Player) Result(at *run.AtSites) (run.Scenario, run.References) {
+// Result returns what the search needs to know of a run.
+func (p *Player) Result(aim run.Aim) (run.Scenario, run.References) {
 	references := run.References{SharedWork: model.SharedWork{}}
 	result := run.Scenario{HasHungUp: p.System.HasHungUp, HasSignaled: p.System.HasSignaled, HasLeftRace: p.System.HasLeftRace}
 	result.ToleratesFileErrors = p.System.TriesFileErrors && !p.System.Plan.IsScripted(fault.FileError)
@@ -216,9 +216,9 @@ func (p *Player) Result(at *run.AtSites) (run.Scenario, run.References) {
 		maps.Copy(references.SharedWork, p.Model.ReferenceWork[key])
 	}
 	// The loss of an earlier step says nothing of the code that was struck.
-	if p.Failure != nil && at != nil && (at.Step == p.Failure.Subject || p.Failure.IsRace) {
-		result.Suspect = at.Suspect
-		if at.Suspect != "" && len(p.System.Machines.Injector.Faults()) > 0 { // a held call can lie in two windows
+	if p.Failure != nil && (aim.Step == p.Failure.Subject || p.Failure.IsRace) {
+		result.Suspect = aim.Suspect
+		if aim.Suspect != "" && len(p.System.Machines.Injector.Faults()) > 0 { // a held call can lie in two windows
 			result.Suspect += p.Failure.Job
 		}
 	}

@@ -10,19 +10,20 @@ import (
 )
 
 // Claim says what the search has tried, and what the comparison leaves out.
-func (s *Strategy) Claim(c *search.Claim) {
+func (s *strategy) Claim(c *search.Claim) {
 	if s.catalog.Trials == nil {
 		return
 	}
 	s.begin()
-	c.Trials = report.Trials{Notes: s.model.Limits(s.impossible), Warnings: s.model.Warnings()}
+	account := report.Account{Search: Name, Notes: append(s.model.Limits(s.impossible), s.limits()...)}
 	for _, ofPairs := range []bool{true, false} {
 		for _, k := range s.catalog.Kinds {
 			if k.IsPair == ofPairs {
-				s.countKind(&c.Trials, k)
+				s.countKind(&account, k)
 			}
 		}
 	}
+	c.Accounts = append(c.Accounts, account)
 	for _, r := range s.queue {
 		s.leave(c, r)
 	}
@@ -38,8 +39,8 @@ type tally struct {
 	laterRuns int
 }
 
-// countKind adds the trials and the runs of a kind to a claim.
-func (s *Strategy) countKind(sum *report.Trials, k *trial.Kind) {
+// countKind adds the trials and the runs of a kind to an account. A trial that has not begun counts as one run that is left.
+func (s *strategy) countKind(sum *report.Account, k *trial.Kind) {
 	count := s.tallies[k]
 	sum.Runs += count.runs
 	trials := artifact.Tried{Kind: k.Plural, All: count.trials, Begun: count.trials}
@@ -60,7 +61,7 @@ func (s *Strategy) countKind(sum *report.Trials, k *trial.Kind) {
 }
 
 // leave adds a run that is left to a claim. A trial that has not begun is expected to be like those that have.
-func (s *Strategy) leave(c *search.Claim, r queuedRun) {
+func (s *strategy) leave(c *search.Claim, r queuedRun) {
 	like := s.sampleFor(r.trial.Kind)
 	perRun := s.model.WorkOfRun
 	if like.laterRuns > 0 {
@@ -81,7 +82,7 @@ func (s *Strategy) leave(c *search.Claim, r queuedRun) {
 }
 
 // sampleFor returns the tally of a kind, or of a typical race if no trial of that kind has begun.
-func (s *Strategy) sampleFor(k *trial.Kind) *tally {
+func (s *strategy) sampleFor(k *trial.Kind) *tally {
 	if count := s.tallies[k]; count.trials > 0 {
 		return count
 	}

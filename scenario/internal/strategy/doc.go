@@ -1,2 +1,3 @@
-// Package strategy orders the runs of all trials in rounds, and says what the search has covered. It makes no run.
+// Package strategy is the search of trials. It names their runs, orders them in rounds, and says what they have covered.
+// It makes no run.
 package strategy

@@ -7,28 +7,26 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/search"
 	"github.com/hmdsefi/faultline/internal/runner/search/enumerate"
+	"github.com/hmdsefi/faultline/internal/runner/searches/sites"
 	"github.com/hmdsefi/faultline/scenario/internal/judge"
 	"github.com/hmdsefi/faultline/scenario/internal/model"
 	"github.com/hmdsefi/faultline/scenario/internal/reference"
 	"github.com/hmdsefi/faultline/scenario/internal/trial"
 )
 
-// PhasePrefix begins the name of a run of a trial, such as "race.1f0c22ab.7".
-const PhasePrefix = "race."
-
-// Strategy proposes the runs of all trials. The first run of a trial lists its other runs.
+// strategy proposes the runs of all trials. The first run of a trial lists its other runs.
 //
 // The search goes breadth first. In its opening, each kind of run reaches each request. After that
 // the trials take turns, and each turn begins one more trial of each kind for each request. So the
 // pairs, whose number is quadratic, never crowd out the runs that need only one step.
-type Strategy struct {
+type strategy struct {
 	model    *model.Model
 	catalog  *trial.Catalog
 	baseSeed uint64
+	limits   func() []string
 	hasBegun bool
 	queue    []queuedRun
 
@@ -36,12 +34,7 @@ type Strategy struct {
 	impossible []string
 }
 
-// New returns the strategy for the trials of a catalog. The first run of the test fills the model and the catalog.
-func New(m *model.Model, c *trial.Catalog, baseSeed uint64) *Strategy {
-	return &Strategy{model: m, catalog: c, baseSeed: baseSeed}
-}
-
-// round is a part of the search. The search of call sites has a first round too, see package search.
+// round is a part of the search. The search of call sites has a first round too, see package sites.
 type round int
 
 const (
@@ -62,9 +55,9 @@ type queuedRun struct {
 }
 
 // Next implements [search.Strategy].
-func (s *Strategy) Next(time.Duration) *search.Run {
+func (s *strategy) Next(time.Duration) *search.Run {
 	if s.model.Scenario == nil && !s.hasBegun { // go test has left out the first seed, so a run without faults learns the model
-		return runNamed(run.WorkPhase)
+		return search.RunOf(reference.UsualSeed, &sites.Run{Phase: run.WorkPhase})
 	}
 	s.begin()
 	if len(s.queue) == 0 {
@@ -73,11 +66,11 @@ func (s *Strategy) Next(time.Duration) *search.Run {
 	return s.Ahead(0)
 }
 
-// Waiting implements [search.Trials].
-func (s *Strategy) Waiting() int { return len(s.queue) }
+// Waiting implements [search.Foreseeing].
+func (s *strategy) Waiting() int { return len(s.queue) }
 
-// Ahead implements [search.Trials].
-func (s *Strategy) Ahead(n int) *search.Run {
+// Ahead implements [search.Foreseeing].
+func (s *strategy) Ahead(n int) *search.Run {
 	r := RunOf(s.queue[n].trial, s.queue[n].index)
 	switch queued := s.queue[n]; {
 	case queued.round > firstRound:
@@ -90,17 +83,7 @@ func (s *Strategy) Ahead(n int) *search.Run {
 	return r
 }
 
-// RunOf returns the run of a trial with some index.
-func RunOf(t *trial.Trial, index int) *search.Run {
-	return runNamed(run.Phase(fmt.Sprint(PhasePrefix, t.ID(), ".", index)))
-}
-
-func runNamed(phase run.Phase) *search.Run {
-	at := &run.AtSites{Phase: phase}
-	return &search.Run{Kind: search.Trial, Name: artifact.Run{Seed: reference.UsualSeed, Sites: at.Name()}, Sites: at}
-}
-
-func (s *Strategy) begin() {
+func (s *strategy) begin() {
 	if s.hasBegun {
 		return
 	}
@@ -122,7 +105,7 @@ func (s *Strategy) begin() {
 }
 
 // firstRuns returns the first runs of some trials of one kind, in the order of their turns.
-func (s *Strategy) firstRuns(trials []*trial.Trial) (runs []queuedRun) {
+func (s *strategy) firstRuns(trials []*trial.Trial) (runs []queuedRun) {
 	likely := slices.DeleteFunc(slices.Clone(trials), func(t *trial.Trial) bool { return t.IsUnlikely })
 	unlikely := slices.DeleteFunc(trials, func(t *trial.Trial) bool { return !t.IsUnlikely })
 	isReached, byRoute := map[judge.Actor]bool{}, map[string]int{}
@@ -168,10 +151,10 @@ func (r queuedRun) compare(other queuedRun) int {
 	return cmp.Or(cmp.Compare(r.round, other.round), r.turn-other.turn)
 }
 
-func (s *Strategy) sortQueue() { slices.SortStableFunc(s.queue, queuedRun.compare) }
+func (s *strategy) sortQueue() { slices.SortStableFunc(s.queue, queuedRun.compare) }
 
 // Learn implements [search.Strategy].
-func (s *Strategy) Learn(o *search.Outcome) {
+func (s *strategy) Learn(o *search.Outcome) {
 	if !s.hasBegun {
 		s.begin()
 		return
@@ -180,7 +163,11 @@ func (s *Strategy) Learn(o *search.Outcome) {
 	s.queue = s.queue[1:]
 	count := s.tallies[done.trial.Kind]
 	count.runs++
-	switch all := o.Scenario.Overtakings; {
+	var all []run.Overtaking
+	if seen := search.Observed[observation](o); seen != nil {
+		all = seen.Overtakings
+	}
+	switch {
 	case done.index > 0:
 		count.laterRuns++
 		count.laterWork += o.Work
@@ -215,7 +202,7 @@ func (r queuedRun) settles(other queuedRun) bool {
 }
 
 // enqueue adds the runs of a trial that follow the first run of a list.
-func (s *Strategy) enqueue(first queuedRun, all []run.Overtaking) {
+func (s *strategy) enqueue(first queuedRun, all []run.Overtaking) {
 	var likely, others []queuedRun
 	for i := 1; i < len(all); i++ {
 		r := queuedRun{Overtaking: all[i], trial: first.trial, index: first.index + i}

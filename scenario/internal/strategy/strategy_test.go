@@ -34,14 +34,14 @@ func TestSearchGoesBreadthFirst(t *testing.T) {
 		"ab0": {{}, {IsLikely: true, Leader: 1, OpensList: true}},
 		"ab1": {{Leader: 1}, {Leader: 1}},
 	}
-	s, got := New(m, all, 0), map[search.Round]string{}
+	s, got := &strategy{model: m, catalog: all}, map[search.Round]string{}
 	for r := s.Next(0); r != nil; r = s.Next(0) {
 		name := fmt.Sprint(s.queue[0].trial.Name, s.queue[0].index)
 		got[r.Round] += " " + name
 		if lists[name] == nil && s.queue[0].index == 0 {
 			lists[name] = []run.Overtaking{{}}
 		}
-		s.Learn(&search.Outcome{Scenario: run.Scenario{Overtakings: lists[name]}})
+		s.Learn(&search.Outcome{Observation: search.Observation{Value: &observation{lists[name]}}})
 	}
 	want := map[search.Round]string{
 		search.Opening:    " aa0 a0 bb0 b0 ab0",
@@ -55,16 +55,16 @@ func TestSearchGoesBreadthFirst(t *testing.T) {
 
 func TestFailureSettlesOnlyItsSideOfARace(t *testing.T) {
 	broken := &run.Result{Failure: &kernel.Failure{Facts: &kernel.Facts{Breach: new(kernel.Breach)}}}
-	runs := run.Scenario{Overtakings: []run.Overtaking{{}, {}, {}, {Leader: 1}}}
+	runs := search.Observation{Value: &observation{[]run.Overtaking{{}, {}, {}, {Leader: 1}}}}
 	for _, c := range []struct {
 		overlaps, mayBeAccepted bool
 		left                    int
 	}{{true, false, 1}, {true, true, 3}, {false, false, 3}} {
 		k := &trial.Kind{Overlaps: c.overlaps}
 		all := &trial.Catalog{Kinds: []*trial.Kind{k}, Trials: []*trial.Trial{{Kind: k}}}
-		s := New(&model.Model{Scenario: new(script.Scenario)}, all, 0)
+		s := &strategy{model: &model.Model{Scenario: new(script.Scenario)}, catalog: all}
 		s.Next(0)
-		s.Learn(&search.Outcome{Failed: true, MayBeAccepted: c.mayBeAccepted, Result: broken, Scenario: runs})
+		s.Learn(&search.Outcome{Failed: true, MayBeAccepted: c.mayBeAccepted, Result: broken, Observation: runs})
 		if s.Waiting() != c.left {
 			t.Errorf("%+v: %d runs are left", c, s.Waiting())
 		}

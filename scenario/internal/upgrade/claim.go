@@ -4,22 +4,23 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/hmdsefi/faultline/internal/runner/report"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/scenario/internal/judge"
 	"github.com/hmdsefi/faultline/scenario/internal/model"
 )
 
-// Claim adds to the claim of a search what the upgrades have covered.
-func (r *Runner) Claim(t *report.Trials) {
-	t.Notes = append(t.Notes, r.old.limits()...)
+// Limits says what the upgrades of a search cover.
+func (r *Runner) Limits() []string { return r.old.limits() }
+
+// Warnings says why they may have tested little. hasTrials says that the search has made some run of a trial.
+func (r *Runner) Warnings(hasTrials bool) []run.Remark {
 	switch {
 	case r.old == nil:
-	case t.Runs == 0:
-		t.Warnings = append(t.Warnings, run.Remark{Text: "no upgrade was tried"})
-	default:
-		t.Warnings = append(t.Warnings, model.WarningAt(r.model.Scenario.OldRevision.Place, r.old.warning())...)
+		return nil
+	case !hasTrials:
+		return []run.Remark{{Text: "no upgrade was tried"}}
 	}
+	return model.WarningAt(r.model.Scenario.OldRevision.Place, r.old.warning())
 }
 
 // limits says what a pass has upgraded from. o may be nil.

@@ -108,3 +108,14 @@ func Shuffle[T any](list []T, seed uint64) {
 		list[i], list[k] = list[k], list[i]
 	}
 }
+
+// FalseFirst compares two values for a sort that puts false before true.
+func FalseFirst(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case b:
+		return -1
+	}
+	return 1
+}

@@ -1,5 +1,5 @@
 // Package plan decides which faults a run has, and when its phases begin. The faults come from the seed, from a
-// replayed schedule, or from a search of call sites or of failovers.
+// replayed schedule, or from the experiment of a systematic search.
 package plan
 
 import (
@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
-	"github.com/hmdsefi/faultline/internal/runner/failover"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/world/machines"
 	"github.com/hmdsefi/faultline/internal/runner/world/programs"
@@ -43,27 +42,27 @@ type Source struct {
 	Replay       *fault.Schedule
 	FaultsOnly   bool
 	Scripted     []string
-	Sites        *run.AtSites  // nil in a replay
-	Failover     *failover.Run // likewise
+	Experiment   run.Experiment // nil in a replay
+	Conditions   run.Conditions // of that experiment
 	Reseed       kernel.Redraw
 	Branches     []kernel.Branch
 	Unrestricted bool // random faults have no budget
-	SkipsScript  bool // the faults of the test's script do not happen
+	HasNoFaults  bool // no fault is drawn, and those of the test's script do not happen
 }
 
 // Plan holds the faults and the phases of a run.
 type Plan struct {
 	// SparedAtStart has kinds of faults that the search does not try while the system starts.
 	SparedAtStart []fault.Kind
-	// Takedowns, unless it is nil, says what the search of failovers may do. Otherwise the rules say that.
+	// Takedowns, unless it is nil, says how a search may take servers away. Otherwise the rules say that.
 	Takedowns func() []fault.Takedown
-	// HasListedOperations is [failover.System.HasListedOperations].
+	// HasListedOperations is [run.Cluster.HasListedOperations].
 	HasListedOperations bool
-	// Writes becomes [failover.System.Writes].
+	// Writes becomes [run.Cluster.Writes].
 	Writes []string
 	// HasOwnLengths says that [Plan.SetOwnLengths] was called.
 	HasOwnLengths bool
-	// IsShortened says that the search of failovers has made the run shorter than the test's own runs.
+	// IsShortened says that the experiment has made the run shorter than the test's own runs.
 	IsShortened bool
 
 	Phases
@@ -80,20 +79,20 @@ type Plan struct {
 	script      []fault.Fault
 	scriptIDs   []string // see ScriptIDs
 	intensities []fault.Intensity
-	survey      *fault.Survey // nil outside the search of call sites
+	survey      *fault.Survey // nil unless the experiment has made one
 	shift       time.Duration // how much later start-up has ended than the options or the schedule assume
 }
 
 // New returns a plan without rules and without a script. A replayed schedule overrides the phases.
 func New(phases Phases, source Source, m *machines.Set, p *programs.Set, s *services.Set) *Plan {
 	if replay := source.Replay; replay != nil {
-		phases.Quiet, source.Sites, source.Failover = replay.Quiet, nil, nil
+		phases.Quiet = replay.Quiet
 		if replay.Duration > 0 {
 			phases.End = replay.Duration
 		}
 	}
 	plan := &Plan{Phases: phases, Source: source, sim: m.Sim, injector: m.Injector, machines: m, programs: p, services: s}
-	plan.resizeForFailover()
+	plan.resize()
 	return plan
 }
 
@@ -128,18 +127,18 @@ func (p *Plan) SetLengths(faults, quiet time.Duration) {
 	p.End = p.Quiet + quiet
 }
 
-// SetOwnLengths replaces the lengths that the test's options have. A replay keeps its lengths, and the search of failovers
+// SetOwnLengths replaces the lengths that the test's options have. A replay keeps its lengths, and an experiment
 // still resizes the fault phase.
 func (p *Plan) SetOwnLengths(faults, quiet time.Duration) {
 	if p.HasOwnLengths = true; p.Replay == nil {
 		p.Quiet, p.End = faults, faults+quiet
-		p.resizeForFailover()
+		p.resize()
 	}
 }
 
 // AddScript adds faults that happen in every run.
 func (p *Plan) AddScript(faults []fault.Fault) {
-	if !p.SkipsScript {
+	if !p.HasNoFaults {
 		p.script = append(p.script, faults...)
 	}
 }
@@ -154,12 +153,11 @@ func (p *Plan) Arm() error {
 	faults, script := []fault.Fault(nil), p.graceful(p.script)
 	var err error
 	switch {
-	case p.Sites != nil:
-		faults = p.enterPhase(run.WorkPhase)
-		p.rules = p.rules.ForPrograms()
-	case p.Failover != nil:
+	case p.HasNoFaults:
 		p.adaptRules()
-		faults, err = p.Failover.Faults(p.takedowns())
+	case p.Experiment != nil:
+		p.adaptRules()
+		faults, err = p.armExperiment(run.WorkPhase, p.rules)
 	case p.Replay == nil:
 		faults, p.intensities, err = p.draw(p.sim.Stream("plan"))
 		if err == nil {
@@ -176,7 +174,7 @@ func (p *Plan) Arm() error {
 		return err
 	}
 	budget := (p.Replay == nil || p.Reseed.Salt != 0 || p.FaultsOnly) && !p.Unrestricted
-	return p.arm(faults, fault.Options{Quiet: p.Quiet, End: p.End, Script: script, Budget: budget, SparesStopped: p.Failover != nil})
+	return p.arm(faults, fault.Options{Quiet: p.Quiet, End: p.End, Script: script, Budget: budget, SparesStopped: p.Conditions.SparesStopped})
 }
 
 // draw draws random faults from the world's rules.

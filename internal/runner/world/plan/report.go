@@ -12,7 +12,7 @@ import (
 
 // Report adds the plan to what a run has left.
 func (p *Plan) Report(s *run.System) {
-	s.Rules, s.Survey, s.Failovers = p.rules, p.survey, p.failoverSystem
+	s.Rules, s.Survey, s.Cluster = p.rules, p.survey, p.cluster
 	s.Tally.ServiceRules = p.services.Rules(p.rules)
 	s.Tally.Intensities = p.intensities
 	s.Tally.FaultPhase = p.faultPhase()

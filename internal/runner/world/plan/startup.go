@@ -3,7 +3,6 @@ package plan
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
@@ -12,18 +11,6 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 )
 
-// startUpID ends the IDs of the faults of the start-up phase.
-const startUpID = "start-up#1"
-
-// isOfStartUp reports whether a fault belongs to the start-up phase.
-func isOfStartUp(f fault.Fault) bool { return strings.HasSuffix(f.ID, startUpID) }
-
-// InStartUp returns a fault as a part of the start-up phase.
-func InStartUp(f fault.Fault) fault.Fault {
-	f.ID += "/" + startUpID
-	return f
-}
-
 // ArmStartUp plans the faults of the start-up phase, and returns them. took is how long a start without faults
 // takes. chooseCold decides whether the run begins with empty disks; only such a run gets a random crash.
 func (p *Plan) ArmStartUp(took time.Duration, chooseCold func() bool) (faults []fault.Fault, err error) {
@@ -31,13 +18,16 @@ func (p *Plan) ArmStartUp(took time.Duration, chooseCold func() bool) (faults []
 	isCold := len(rules) > 0 && chooseCold()
 	switch {
 	case p.Replay != nil:
-		faults = slices.DeleteFunc(slices.Clone(p.Replay.Faults), func(f fault.Fault) bool { return !isOfStartUp(f) })
-	case p.Sites != nil:
-		faults = p.enterPhase(run.StartUpPhase)
+		faults = slices.DeleteFunc(slices.Clone(p.Replay.Faults), func(f fault.Fault) bool { return !run.IsOfStartUp(f) })
+	case p.Experiment != nil:
+		faults, err = p.armExperiment(run.StartUpPhase, p.rules.Without(p.SparedAtStart...))
 	case isCold:
 		faults = []fault.Fault{drawCrash(from, rules, took)}
 	}
-	return faults, p.injector.Arm(faults, fault.Options{Budget: p.Sites != nil && !p.Unrestricted})
+	if err != nil {
+		return nil, err
+	}
+	return faults, p.injector.Arm(faults, fault.Options{Budget: p.Experiment != nil && !p.Unrestricted})
 }
 
 // crashRules returns the rules that can crash a node during the start-up phase.
@@ -50,7 +40,6 @@ func crashRules(rules fault.Rules) fault.Rules {
 func drawCrash(draws kernel.Stream, rules fault.Rules, took time.Duration) fault.Fault {
 	rule := rules[draws.Between(0, 0, int64(len(rules)-1))]
 	crash := fault.Fault{
-		ID:     startUpID,
 		Kind:   rule.Kind,
 		Target: rule.Target,
 		At:     time.Duration(draws.Between(1, 0, int64(took))),
@@ -59,7 +48,7 @@ func drawCrash(draws kernel.Stream, rules fault.Rules, took time.Duration) fault
 	if n := int64(len(rule.Profiles)); n > 0 {
 		crash.Profile = rule.Profiles[draws.Between(2, 0, n-1)]
 	}
-	return crash
+	return run.InStartUp(crash)
 }
 
 // AssumedReady returns the end of the start-up phase from which the options or the replayed schedule count.
@@ -84,7 +73,7 @@ func (p *Plan) Postpone() {
 	p.script = p.later(p.script, p.Ready)
 	if p.Replay != nil {
 		replay := *p.Replay
-		replay.Faults = p.later(slices.DeleteFunc(slices.Clone(replay.Faults), isOfStartUp), p.shift)
+		replay.Faults = p.later(slices.DeleteFunc(slices.Clone(replay.Faults), run.IsOfStartUp), p.shift)
 		replay.Choices = p.LaterOperations(replay.Choices)
 		p.Replay = &replay
 	}

@@ -120,10 +120,9 @@ func (s *Phase) chooseCold() bool {
 	}
 	point := s.Machines.Sim.ChoicePoint(choice.ColdStart)
 	wanted := point.Stream().Between(0, 0, 99) < int64(s.ColdStarts)
-	if s.Plan.Sites != nil {
-		wanted = s.Plan.Sites.Phase == run.StartUpPhase
+	if s.Plan.Experiment != nil || s.Plan.HasNoFaults {
+		wanted = s.Plan.Conditions.IsCold
 	}
-	wanted = wanted && s.Plan.Failover == nil
 	var drawn int64
 	if wanted && s.First.failure == nil {
 		drawn = 1

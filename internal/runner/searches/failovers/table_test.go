@@ -1,4 +1,4 @@
-package failover
+package failovers
 
 import (
 	"reflect"
@@ -8,13 +8,14 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/runner/run"
 )
 
 const ms = time.Millisecond
 
 // cluster returns three servers that may be cut off or paused, with a limit on the length of a pause.
-func cluster(longestPause time.Duration) System {
-	s := System{Ready: time.Second, Quiet: 21 * time.Second, CanResize: true}
+func cluster(longestPause time.Duration) run.Cluster {
+	s := run.Cluster{Ready: time.Second, Quiet: 21 * time.Second, CanResize: true}
 	for _, name := range []string{"n1", "n2", "n3"} {
 		s.Takedowns = append(s.Takedowns,
 			fault.Takedown{Name: "cut", Victim: name, Fault: fault.Fault{Kind: fault.Isolate}},
@@ -25,8 +26,8 @@ func cluster(longestPause time.Duration) System {
 }
 
 // probedTable returns a table whose probes have shown these takeovers.
-func probedTable(system System, takeovers ...time.Duration) *Table {
-	t := NewTable(&Observation{System: &system, Moments: []OperationTime{{2990 * ms, 3000 * ms, 3010 * ms}}})
+func probedTable(system run.Cluster, takeovers ...time.Duration) *Table {
+	t := NewTable(&Observation{Cluster: &system, Moments: []OperationTime{{2990 * ms, 3000 * ms, 3010 * ms}}})
 	for i, probe := range t.Probes() {
 		t.LearnProbe(probe, &Observation{Fired: true, Takeover: takeovers[i]})
 	}
@@ -98,7 +99,7 @@ func TestNameHoldsTheRun(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := Parse(parsed.Sites); got == nil || !reflect.DeepEqual(*got, c.Run) {
+		if got := parse(parsed.Experiment); !reflect.DeepEqual(got, &c.Run) {
 			t.Errorf("%s is read as %+v, want %+v", c.Run.Name(), got, c.Run)
 		}
 	}

@@ -1,23 +1,26 @@
-// Package failover has the table of the search of failovers: which server is taken away, how, when, for how long, and
-// what follows. It makes no run. Package search proposes the runs, and a world's plan arms their faults.
+// Package failovers is the search of failovers. Its table says which server is taken away, how, when, for how long, and
+// what follows.
 //
 // The search observes its lengths. A run without faults shows when clients work. A probe then keeps a server away, and
 // shows how long the others need to take over. The other runs repeat the seed up to their first fault, so the same
 // server leads then. From there on they draw from a seed of their own.
-package failover
+package failovers
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
-// Run has the faults of one run of the search. Its name holds all of it, so the name alone replays the run.
+// Run is a [run.Experiment] whose only faults take servers away. Its name holds all of it, so the name alone replays the run.
 type Run struct {
 	// Phase is how long the fault phase lasts, in whole milliseconds. 0 keeps the length that the test has.
 	Phase time.Duration
@@ -31,7 +34,7 @@ type Run struct {
 // Outage is one fault of a run.
 type Outage struct {
 	Takedown string        // the name of a fault.Takedown
-	Victim   int           // the position among [Servers]
+	Victim   int           // the position among [serversOf]
 	At       time.Duration // in whole microseconds
 	For      time.Duration // in whole milliseconds
 	Trigger  Trigger       // what the fault waits for from At on
@@ -54,8 +57,8 @@ const (
 	aimSuffix  = ".stalls" // follows the order
 )
 
-// Name returns what follows the seed in the name of the run, such as "failover.7200.14_cut.0.3100000.2200".
-func (r Run) Name() string {
+// Name implements [run.Experiment]. It is like "failover.7200.14_cut.0.3100000.2200".
+func (r *Run) Name() string {
 	name := fmt.Sprintf("%s%d.%d", namePrefix, r.Phase.Milliseconds(), r.Order)
 	if r.AimsAtHeal {
 		name += aimSuffix
@@ -69,17 +72,21 @@ func (r Run) Name() string {
 	return name
 }
 
-// Parse reads a name that [artifact.ParseRun] has accepted. It returns nil for the name of another kind of run.
-func Parse(name string) *Run {
-	rest, ok := strings.CutPrefix(name, namePrefix)
-	if !ok {
+var validName = sync.OnceValue(func() *regexp.Regexp {
+	const head, outage = `failover\.\d{1,12}\.\d{1,12}(\.stalls)?`, `_[a-z-]+\.\d{1,4}\.\d{1,15}\.\d{1,12}(\.send|\.sync)?`
+	return regexp.MustCompile(`^` + head + `(` + outage + `)*$`)
+})
+
+// parse returns the run that has a name, or nil.
+func parse(name string) run.Experiment {
+	if !validName().MatchString(name) {
 		return nil
 	}
 	number := func(text string) int64 {
-		n, _ := strconv.ParseInt(text, 10, 64) // ParseRun has checked the digits
+		n, _ := strconv.ParseInt(text, 10, 64) // the expression has checked the digits
 		return n
 	}
-	parts := strings.Split(rest, "_")
+	parts := strings.Split(strings.TrimPrefix(name, namePrefix), "_")
 	head, aimsAtHeal := strings.CutSuffix(parts[0], aimSuffix)
 	phase, order, _ := strings.Cut(head, ".")
 	r := &Run{Phase: time.Duration(number(phase)) * time.Millisecond, Order: uint64(number(order)), AimsAtHeal: aimsAtHeal}
@@ -97,8 +104,8 @@ func Parse(name string) *Run {
 	return r
 }
 
-// Servers returns the victims of some takedowns, each once.
-func Servers(takedowns []fault.Takedown) (names []string) {
+// serversOf returns the victims of some takedowns, each once.
+func serversOf(takedowns []fault.Takedown) (names []string) {
 	for _, t := range takedowns {
 		names = append(names, t.Victim)
 	}
@@ -106,9 +113,36 @@ func Servers(takedowns []fault.Takedown) (names []string) {
 	return slices.Compact(names)
 }
 
-// Faults returns the faults of the run in a system that allows these takedowns.
-func (r Run) Faults(allowed []fault.Takedown) (faults []fault.Fault, err error) {
-	servers := Servers(allowed)
+// Conditions implements [run.Experiment].
+func (r *Run) Conditions() run.Conditions {
+	full := *r
+	full.Phase = 0
+	c := run.Conditions{SparesStopped: true, FaultPhase: r.Phase, AtFullLength: &full}
+	if len(r.Outages) == 0 {
+		return c
+	}
+	first := r.Outages[0]
+	c.Branches = []kernel.Branch{{At: kernel.Time(max(first.At-time.Microsecond, 1)), Seed: r.Order}}
+	if r.AimsAtHeal {
+		c.StallsFrom = kernel.Time(first.At + first.For)
+	}
+	return c
+}
+
+// Aim implements [run.Experiment]. An outage strikes no call.
+func (*Run) Aim() run.Aim { return run.Aim{Complexity: 1} }
+
+// Arm implements [run.Experiment].
+func (r *Run) Arm(stage run.Stage) (armed run.Armed, err error) {
+	if stage.Phase == run.WorkPhase {
+		armed.Faults, err = r.faults(stage.Cluster().Takedowns)
+	}
+	return armed, err
+}
+
+// faults returns the faults of the run in a system that allows these takedowns.
+func (r *Run) faults(allowed []fault.Takedown) (faults []fault.Fault, err error) {
+	servers := serversOf(allowed)
 	for n, s := range r.Outages {
 		i := slices.IndexFunc(allowed, func(t fault.Takedown) bool {
 			return s.Victim < len(servers) && t.Victim == servers[s.Victim] && t.Name == s.Takedown
@@ -128,20 +162,4 @@ func (r Run) Faults(allowed []fault.Takedown) (faults []fault.Fault, err error) 
 		faults = append(faults, f)
 	}
 	return faults, nil
-}
-
-// Branches says when the run begins to draw from its own seed. A run without faults never does.
-func (r Run) Branches() []kernel.Branch {
-	if len(r.Outages) == 0 {
-		return nil
-	}
-	return []kernel.Branch{{At: kernel.Time(max(r.Outages[0].At-time.Microsecond, 1)), Seed: r.Order}}
-}
-
-// StallsFrom returns the moment at which the run aims the stalls of goroutines. ok is false if it aims none.
-func (r Run) StallsFrom() (at kernel.Time, ok bool) {
-	if !r.AimsAtHeal || len(r.Outages) == 0 {
-		return 0, false
-	}
-	return kernel.Time(r.Outages[0].At + r.Outages[0].For), true
 }

@@ -1,4 +1,4 @@
-package failover
+package failovers
 
 import (
 	"cmp"
@@ -7,27 +7,16 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/history"
+	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/takeover"
 )
-
-// System is what a run shows of the test that it belongs to.
-type System struct {
-	Takedowns  []fault.Takedown // empty if the test gets no search of failovers
-	Ready      time.Duration    // when the fault phase begins
-	Quiet      time.Duration    // when it ends
-	CanResize  bool             // the test has a quiet phase, and no script that relies on its time
-	MayOverlap bool             // the test's budget lets two servers be away at once
-
-	// HasListedOperations says that one client sends a short list of operations, each once. Each is then a moment.
-	HasListedOperations bool
-	Writes              takeover.Writes `json:",omitempty"`
-}
 
 // Observation is what the search learns from one of its runs. Workers send it as JSON.
 type Observation struct {
 	// These fields are for a run without faults.
-	System  *System         `json:",omitempty"`
-	Moments []OperationTime `json:",omitempty"` // one successful operation for each function; empty without a history
+	Cluster     *run.Cluster    `json:",omitempty"`
+	HasPrograms bool            `json:",omitempty"`
+	Moments     []OperationTime `json:",omitempty"` // one successful operation for each function; empty without a history
 
 	// These fields are for a run with faults.
 	Fired bool // all of its faults have happened
@@ -44,10 +33,11 @@ type OperationTime struct {
 	Call, Return time.Duration
 }
 
-// Observe returns what a run shows. faults are the faults that it has armed.
-func Observe(r *Run, system System, h *history.History, faults []fault.Fault) *Observation {
+// Observe implements [run.Experiment].
+func (r *Run) Observe(x *run.Result) any {
+	system, h, faults := x.System.Cluster(), x.System.History, x.System.Injector.Faults()
 	if len(r.Outages) == 0 {
-		return &Observation{System: &system, Moments: moments(h, system)}
+		return &Observation{Cluster: &system, HasPrograms: x.System.HasPrograms, Moments: moments(h, system)}
 	}
 	o := &Observation{Fired: true}
 	for n, outage := range r.Outages {
@@ -66,7 +56,7 @@ const warmUpDivisor = 16
 
 // moments picks the first successful operation of each function, once the system has worked for a while. It leaves half
 // of the fault phase to the faults.
-func moments(h *history.History, system System) (picked []OperationTime) {
+func moments(h *history.History, system run.Cluster) (picked []OperationTime) {
 	if system.HasListedOperations {
 		return listedMoments(h, system)
 	}
@@ -94,7 +84,7 @@ func moments(h *history.History, system System) (picked []OperationTime) {
 
 // listedMoments returns all successful operations. The work that an operation leaves behind has had the most time right
 // before the next call, so that is the idle moment.
-func listedMoments(h *history.History, system System) (all []OperationTime) {
+func listedMoments(h *history.History, system run.Cluster) (all []OperationTime) {
 	for op := range h.All() {
 		if idleAt := op.Invoke.Time - time.Millisecond; op.Status == history.OK && idleAt > system.Ready && op.Return.Time < system.Quiet {
 			all = append(all, OperationTime{IdleAt: idleAt, Call: op.Invoke.Time, Return: op.Return.Time})

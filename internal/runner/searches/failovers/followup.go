@@ -1,4 +1,4 @@
-package failover
+package failovers
 
 import (
 	"slices"
@@ -28,7 +28,7 @@ func (t *Table) followUp(followUp FollowUp, first Outage, variant int, limit tim
 	case other == first.Victim: // no other server may have a fault
 	case followUp == OtherInCatchUp:
 		add(other, inCatchUp, takeover, fault.Kill, fault.Isolate, fault.Partition, fault.Pause)
-	case followUp == OtherInTakeover && t.system.MayOverlap:
+	case followUp == OtherInTakeover && t.mayOverlap():
 		add(other, first.At+min(takeover, first.For)/2, takeover, fault.Isolate, fault.Partition, fault.Kill, fault.Pause)
 	case followUp == FurtherFailovers:
 		// Each of the others is away in turn, until the victim has probably served again. A follower that forwards its
@@ -44,6 +44,12 @@ func (t *Table) followUp(followUp FollowUp, first Outage, variant int, limit tim
 		}
 	}
 	return later
+}
+
+// mayOverlap reports whether the test's budget of faults lets two servers be away at once.
+func (t *Table) mayOverlap() bool {
+	const leastServers = 5 // of which a majority must stay
+	return t.system.Unrestricted || len(t.servers) >= leastServers
 }
 
 // slowestTakeover returns the takeover of the first victim. Without one it returns an eighth of the fault phase.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/runner/choice"
+	"github.com/hmdsefi/faultline/internal/runner/searches/failovers"
 	"github.com/hmdsefi/faultline/internal/runner/world/plan"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/scenario/internal/model"
@@ -14,21 +15,21 @@ import (
 
 // isFailover reports whether a run belongs to the search of failovers, or replays such a run.
 func isFailover(p *plan.Plan) bool {
-	isMark := func(c kernel.Choice) bool { return c.Point == choice.Failover }
-	return p.Failover != nil || p.Replay != nil && slices.ContainsFunc(p.Replay.Choices, isMark)
+	isMark := func(c kernel.Choice) bool { return c.Point == choice.AroundOutage }
+	_, isOfSearch := p.Experiment.(*failovers.Run)
+	return isOfSearch || p.Replay != nil && slices.ContainsFunc(p.Replay.Choices, isMark)
 }
 
 // prepareFailover marks the schedule of such a run, and sets its phases.
 func prepareFailover(m *model.Model, s *system.System) {
-	s.Sim.ChoicePoint(choice.Failover).Settle(0, 1)
-	switch planned := s.Plan.Failover; {
-	case planned == nil: // The schedule has the length.
+	s.Sim.ChoicePoint(choice.AroundOutage).Settle(0, 1)
+	switch planned := s.Plan.Conditions.FaultPhase; {
+	case s.Plan.Replay != nil: // The schedule has the length.
 		s.Plan.SetLengths(time.Millisecond, m.Settle)
-	case planned.Phase == 0:
+	case planned == 0:
 		s.Plan.SetLengths(m.FailoverPhase(), m.Settle)
 	default: // The steps need their time, however short the outage is.
-		planned.Phase = max(planned.Phase, m.FaultPhase())
-		s.Plan.SetLengths(planned.Phase, m.Settle)
+		s.Plan.SetLengths(max(planned, m.FaultPhase()), m.Settle)
 	}
 }
 

@@ -1,4 +1,4 @@
-package failover
+package failovers
 
 // Situation is one combination of the table's choices. It means the same for every seed.
 type Situation struct {

@@ -5,31 +5,13 @@ import (
 	"slices"
 	"time"
 
-	"github.com/hmdsefi/faultline/internal/runner/failover"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/world/machines"
 	"github.com/hmdsefi/faultline/kernel"
-	"github.com/hmdsefi/faultline/simgo"
 )
 
-// withFailover reads the faults of a run of the search of failovers from its name.
-func (r Recipe) withFailover() Recipe {
-	if r.failover = failover.Parse(r.Sites.Name()); r.failover != nil && r.Replay == nil {
-		r.Sites, r.Branches = nil, r.failover.Branches()
-	}
-	return r
-}
-
-// aimStalls tells the runtime where a run of the search of failovers wants its stalls. rt is nil without the simulated runtime.
-func (r Recipe) aimStalls(rt *simgo.Runtime) {
-	if rt == nil || r.failover == nil || r.Replay != nil {
-		return
-	}
-	if at, ok := r.failover.StallsFrom(); ok {
-		rt.AimStalls(at)
-	}
-}
+// An experiment may end the fault phase early, see [run.Conditions.FaultPhase].
 
 // mayHaveFailedForItsLength reports whether a shortened run must be repeated at full length. A test's setup, clients
 // and final checks may rely on that length. Its invariants and its servers cannot.
@@ -52,7 +34,7 @@ func (e *execution) mayHaveFailedForItsLength(x *Result) bool {
 
 // warnOfLength tells the reader of a shortened run what to do if a call of t.Error or t.Fatal has failed it.
 func (e *execution) warnOfLength(x *Result) {
-	x.ErrorCallHint = fmt.Sprintf("\nthe search of failovers has shortened this run to %v; if the check relies on Options.Duration, "+
+	x.ErrorCallHint = fmt.Sprintf("\nthe search has shortened this run to %v; if the check relies on Options.Duration, "+
 		"return an error from it, which faultline confirms at full length", e.Plan.End)
 	if f := x.Failure; f != nil && f.Kind == kernel.KindFatal {
 		f.Message += x.ErrorCallHint
@@ -61,13 +43,11 @@ func (e *execution) warnOfLength(x *Result) {
 
 // repeatAtFullLength returns the run that takes the place of a shortened run, which has ended with short.
 func (e *execution) repeatAtFullLength(r Recipe, short *Result, deadline time.Time) *Result {
-	full := *e.Plan.Failover
-	full.Phase = 0
-	r.Sites = &run.AtSites{Phase: run.Phase(full.Name())}
+	r.Experiment = e.Plan.Conditions.AtFullLength
 	x := r.executeReseeded(deadline)
-	x.Replaced = r.Sites
+	x.Replaced = r.Experiment
 	if short.Failure != nil && x.Failure == nil && x.System != nil {
-		text := fmt.Sprintf("%q failed in a failover that the search had shortened, and passed at the test's full length; "+
+		text := fmt.Sprintf("%q failed in a run that the search had shortened, and passed at the test's full length; "+
 			"if the check does not rely on Options.Duration, a shorter Duration may show a bug", short.Failure.Check)
 		x.System.Tally.Remarks = run.AddRemark(x.System.Tally.Remarks, run.Remark{Text: text, Runs: 1})
 	}

@@ -1,4 +1,4 @@
-package search
+package sites
 
 import (
 	"fmt"
@@ -16,7 +16,7 @@ func prioritized(baseSeed uint64, sites ...string) (order []string) {
 	for _, site := range sites {
 		for rank := range 4 {
 			trial := fault.Trial{Site: site, Rank: rank, Reads: strings.HasPrefix(site, "get"), CompletesStep: site == "commit"}
-			runs = append(runs, siteRun{trial: trial, at: &run.AtSites{Phase: run.WorkPhase}})
+			runs = append(runs, siteRun{trial: trial, at: &Run{Phase: run.WorkPhase}})
 		}
 	}
 	prioritize(runs, baseSeed)
@@ -44,30 +44,6 @@ func TestBaseSeedsCoverOtherSites(t *testing.T) {
 	}
 	if len(covered) != 3 || !covered["getA0"] || !covered["getB0"] || !covered["getC0"] {
 		t.Errorf("the second runs are %v, want the first fault of each read", covered)
-	}
-}
-
-func TestAnySeedCanShowCallSites(t *testing.T) {
-	for name, c := range map[string]struct {
-		seeds []Outcome
-		want  uint64 // the seed that is surveyed
-	}{
-		"the first seed":  {[]Outcome{{HasSites: true}, {HasSites: true}}, 1},
-		"a later seed":    {[]Outcome{{}, {}, {HasSites: true}, {HasSites: true}}, 3},
-		"a seed left out": {[]Outcome{{IsLeftOut: true}}, 1},
-		"no seed":         {[]Outcome{{}, {}}, 0},
-	} {
-		p := ForSystem(Settings{Seed: numbered, Seeds: len(c.seeds), Enumerates: true})
-		for r := p.Next(); r != nil && r.Kind == Random; r = p.Next() {
-			p.Learn(&c.seeds[r.Index])
-		}
-		var got uint64
-		if r := p.Next(); r != nil {
-			got = r.Name.Seed
-		}
-		if got != c.want {
-			t.Errorf("%s: seed %d is surveyed, want %d", name, got, c.want)
-		}
 	}
 }
 

@@ -1,4 +1,4 @@
-package failover
+package failovers
 
 import (
 	"cmp"
@@ -6,11 +6,12 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/runner/run"
 )
 
 // Table makes the cases for one seed.
 type Table struct {
-	system  System
+	system  run.Cluster
 	servers []string
 	moments []OperationTime
 	// takeovers has the takeover that its probe has shown, for each of the servers. It is 0 if there was none.
@@ -20,7 +21,7 @@ type Table struct {
 
 // NewTable returns the table for the seed of a run without faults.
 func NewTable(base *Observation) *Table {
-	t := &Table{system: *base.System, servers: Servers(base.System.Takedowns), moments: base.Moments}
+	t := &Table{system: *base.Cluster, servers: serversOf(base.Cluster.Takedowns), moments: base.Moments}
 	t.takeovers, t.isStalled = make([]time.Duration, len(t.servers)), make([]bool, len(t.servers))
 	if len(t.moments) == 0 {
 		at := t.system.Ready + t.phase()/4

@@ -1,0 +1,185 @@
+package search
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/hmdsefi/faultline/internal/runner/env"
+)
+
+const (
+	// DefaultSeeds is the most seeds that a system gets at the default budget.
+	DefaultSeeds = 200
+	// LeastSeeds is how many seeds it gets at that budget, however much work they take. A test that asks for fewer
+	// seeds wants a quick look, and gets no systematic search.
+	LeastSeeds = 20
+)
+
+// System says how a kind of test divides its budget between the seeds and its searches.
+type System struct {
+	Budget   time.Duration // the default
+	Searches List
+	Tables   []Table // the first that applies is used; the last must have no condition
+}
+
+// Table lists the turns that follow the pins and the first seed.
+type Table struct {
+	// When, unless it is nil, is a search that the first seed must show to fit.
+	When *Search
+	// InLaps has turns that are divided into laps. Each lap is as long as the laps before it together. So a bug costs at
+	// most a fixed multiple of what its own search needs.
+	InLaps []Turn
+	// Then has the turns that follow, each in one piece.
+	Then []Turn
+}
+
+// Turn is a row of a [Table]. It gets its share of the budget, and what the turns before it have left.
+type Turn struct {
+	Of      *Search // or [Seeds]
+	Percent int     // of the budget
+	Leaves  int     // the percentage of its work that the turn must leave to later turns
+	Through Round   // ends the turn before the first run of a later round; 0 for no limit
+	Runs    Quota
+	IsLate  bool // the turn is only for a search that has made no run yet, because a later seed has shown that it fits
+}
+
+// Seeds stands for the random seeds in a [Turn].
+var Seeds = new(Search)
+
+// Quota ties the runs of a search to the number of seeds.
+type Quota uint8
+
+// The quotas. A number of seeds is fixed if the user has chosen it.
+const (
+	// AtLeastSeeds gives the search at least as many runs as a fixed number of seeds, even if the budget is spent.
+	AtLeastSeeds Quota = iota + 1
+	// AsManyAsSeeds does so too, and ends the turn at the number of seeds, fixed or not.
+	AsManyAsSeeds
+	// UnlessFixed leaves the turn out if the number of seeds is fixed.
+	UnlessFixed
+)
+
+// lap is a part of a turn. It goes from one fraction of that turn to another, in units of 1/wholeTurn.
+type lap struct{ from, to int }
+
+const wholeTurn = 33
+
+var laps = [...]lap{{0, 1}, {1, 2}, {2, 4}, {4, 8}, {8, 16}, {16, wholeTurn}}
+
+// Plan returns the plan of one test.
+func (sys System) Plan(settings Settings) *Plan {
+	s := &scheduler{System: sys, Settings: settings, budget: cmp.Or(settings.Budget, sys.Budget)}
+	s.leastSeeds = int(min(max(s.budget/(sys.Budget/LeastSeeds), 1), LeastSeeds))
+	s.first, s.rest = s.seeds(s.budget, s.leastSeeds).split(1)
+	for _, search := range sys.Searches {
+		one := &systematic{search: search, settings: &s.Settings}
+		if s.all = append(s.all, one); search.Fits == nil {
+			one.begin(0)
+		}
+	}
+	// The first seed checks that the test is deterministic, and shows what the system is.
+	s.plan = newPlan(s.budget, []row{s.givenRow(), {strategy: s.first, least: 1}})
+	s.plan.searches, s.plan.moreRows = s.all, s.laterRows
+	return s.plan
+}
+
+// scheduler turns a table into the rows of a plan.
+type scheduler struct {
+	System
+	Settings
+	plan *Plan
+
+	budget      time.Duration
+	leastSeeds  int
+	first, rest *seeds // the first seed, and the other seeds
+	all         []*systematic
+	granted     time.Duration // to the rows so far
+}
+
+func (s *scheduler) strategyOf(search *Search) *systematic {
+	return s.all[slices.Index(s.Searches, search)]
+}
+
+// laterRows returns the rows that follow the first seed.
+func (s *scheduler) laterRows() (rows []row) {
+	s.adoptBudget()
+	if s.OnlySites() {
+		s.rest.isNeedless = s.hasSearch
+	}
+	table := s.Tables[slices.IndexFunc(s.Tables, s.applies)]
+	for _, part := range laps {
+		for _, turn := range table.InLaps {
+			rows = append(rows, s.rowOf(turn, part))
+		}
+	}
+	for _, turn := range table.Then {
+		if turn.Runs != UnlessFixed || !s.FixedSeeds {
+			rows = append(rows, s.rowOf(turn, lap{0, wholeTurn}))
+		}
+	}
+	for _, turn := range slices.Concat(table.InLaps, table.Then) {
+		if turn.Of != Seeds && !turn.Of.IsEndless && !turn.IsLate {
+			s.plan.finitePercent += turn.Percent
+		}
+	}
+	return rows
+}
+
+// adoptBudget takes the budget that the system asks for, unless the user has chosen a size. Only that budget then ends
+// the seeds, as if FAULTLINE_BUDGET were set.
+func (s *scheduler) adoptBudget() {
+	if s.first.budget == 0 || s.Settings.Budget != 0 || s.FixedSeeds {
+		return
+	}
+	s.budget, s.plan.budget = s.first.budget, s.first.budget
+	if s.rest.isOpen && s.Enumerates {
+		s.Seeds, s.rest.end = env.MaxSeeds, env.MaxSeeds
+	}
+}
+
+// applies reports whether the first seed has met the condition of a table. If go test has left that seed out, it has
+// selected one search, which must run in one piece.
+func (s *scheduler) applies(t Table) bool {
+	return t.When == nil || s.strategyOf(t.When).isOn() && !s.first.isLeftOut
+}
+
+// hasSearch reports whether a search has made runs, or will make them after the seeds.
+func (s *scheduler) hasSearch() bool {
+	return slices.ContainsFunc(s.all, func(one *systematic) bool { return s.plan.runs[one] > 0 || one.isOn() && one.shownBy > 0 })
+}
+
+// rowOf returns the row for one lap of a turn.
+func (s *scheduler) rowOf(turn Turn, part lap) row {
+	r := row{strategy: s.rest, leaves: turn.Leaves, lastRound: turn.Through, isLate: turn.IsLate}
+	if turn.Of != Seeds {
+		r.strategy = s.strategyOf(turn.Of)
+	}
+	r.share = percentOf(s.budget, turn.Percent) * time.Duration(part.to-part.from) / wholeTurn
+	s.granted += r.share
+
+	isLastLap, isCounted := part.to == wholeTurn, s.FixedSeeds && s.For == 0
+	quota := int(max(int64(s.Seeds)*int64(part.to)/wholeTurn, 1))
+	if turn.Runs == AsManyAsSeeds {
+		r.most = quota
+	}
+	switch {
+	case isCounted && (turn.Runs == AsManyAsSeeds || turn.Runs == AtLeastSeeds && isLastLap):
+		r.least = quota
+	case turn.Of == Seeds && isLastLap && s.For == 0 && !s.OnlySites():
+		r.least = s.leastSeeds - 1
+	}
+
+	if s.For > 0 || turn.Of == Seeds && s.FixedSeeds || turn.Of != Seeds && s.OnlySites() {
+		r.asked, r.until = unlimited, s.deadline()
+	}
+	return r
+}
+
+// deadline returns the real time at which the latest row ends, or 0. The rows share that time as they share a budget.
+func (s *scheduler) deadline() time.Duration {
+	if s.For == 0 || s.OnlySites() || s.granted >= percentOf(s.budget, 100) {
+		return s.For
+	}
+	return max(time.Duration(float64(s.For)*float64(s.granted)/float64(s.budget)), 1)
+}

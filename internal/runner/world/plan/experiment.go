@@ -1,0 +1,66 @@
+package plan
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+)
+
+// NeedsCalls reports whether programs have to announce their calls.
+func (p *Plan) NeedsCalls() bool {
+	faults := p.script
+	if p.Replay != nil {
+		faults = p.Replay.Faults
+	}
+	hasSite := func(t fault.Trigger) bool { return t.Site != "" }
+	inFault := slices.ContainsFunc(faults, func(f fault.Fault) bool { return hasSite(f.When) })
+	inRule := slices.ContainsFunc(p.rules, func(r fault.Rule) bool { return slices.ContainsFunc(r.Whens, hasSite) })
+	return inFault || inRule || p.Conditions.WatchesCalls
+}
+
+// Survey returns the survey of the run, or nil.
+func (p *Plan) Survey() *fault.Survey { return p.survey }
+
+// EndSurvey leaves later calls out of the survey, if there is one.
+func (p *Plan) EndSurvey() { p.survey.End() }
+
+// armExperiment returns the faults that the experiment has in a phase.
+func (p *Plan) armExperiment(phase run.Phase, rules fault.Rules) ([]fault.Fault, error) {
+	p.survey.End()
+	stage := run.Stage{Phase: phase, Injector: p.injector, Rules: rules, Reliable: p.services.Reliable(), Cluster: p.cluster}
+	armed, err := p.Experiment.Arm(stage)
+	p.survey = cmp.Or(armed.Survey, p.survey)
+	return armed.Faults, err
+}
+
+// resize gives the fault phase the length that the experiment asks for. The quiet phase keeps its length.
+func (p *Plan) resize() {
+	if length := p.Conditions.FaultPhase; length > 0 && p.Quiet > 0 {
+		p.IsShortened = length < p.Quiet
+		p.Quiet, p.End = length, p.End+length-p.Quiet
+	}
+}
+
+// cluster returns what a search needs to know to take servers away.
+func (p *Plan) cluster() run.Cluster {
+	c := run.Cluster{
+		Ready:        p.Ready,
+		Quiet:        cmp.Or(p.Quiet, p.End),
+		CanResize:    p.Quiet > 0 && len(p.script) == 0,
+		Unrestricted: p.Unrestricted,
+		Writes:       p.Writes,
+
+		HasListedOperations: p.HasListedOperations,
+	}
+	switch {
+	case c.Quiet-c.Ready < time.Millisecond: // the shortest outage
+	case p.Takedowns != nil:
+		c.Takedowns = p.Takedowns()
+	default:
+		c.Takedowns = p.injector.Takedowns(p.rules)
+	}
+	return c
+}
