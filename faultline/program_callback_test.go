@@ -7,6 +7,9 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"os/exec"
+	"path/filepath"
 	"regexp"
 	"runtime"
 	"slices"
@@ -100,6 +103,39 @@ func TestCallbacksCannotUseTheNetwork(t *testing.T) {
 		_ = conn.Close()
 		if reached := server.reached.Load() - before; reached != 0 {
 			t.Errorf("%s: %d connections and requests have reached the real server", callback, reached)
+		}
+	}
+}
+
+func TestCallbacksCannotChangeTheMachine(t *testing.T) {
+	ContinueSimulated(t)
+	dir := t.TempDir()
+	kept, added := filepath.Join(dir, "kept"), filepath.Join(dir, "added")
+	for _, way := range []struct {
+		what string // empty if it is allowed
+		line int
+		use  func()
+	}{
+		{"changes a real file", thisLine(), func() { _ = os.WriteFile(added, nil, 0o600) }},
+		{"changes a real file", thisLine(), func() { _ = os.MkdirAll(added, 0o700) }},
+		{"changes a real file", thisLine(), func() { _ = os.Rename(kept, added) }},
+		{"changes a real file", thisLine(), func() { _ = os.RemoveAll(dir) }},
+		{"starts a process", thisLine(), func() { _ = exec.Command("/bin/sh", "-c", ": > "+added).Run() }},
+		{"", 0, func() { _, _ = os.ReadFile(kept) }},
+	} {
+		_, err := Once(Options{Duration: time.Second}, 1, func(w *World) {
+			if err := os.WriteFile(kept, nil, 0o600); err != nil { // a setup may
+				t.Error(err)
+			}
+			w.GoServers(1, func(*Node) { time.Sleep(time.Hour) })
+			w.Final("uses the machine", func() error { way.use(); return nil })
+		})
+		want := fmt.Sprintf("program_callback_test.go:%d %s in a callback", way.line, way.what)
+		if way.what == "" && err != nil || way.what != "" && !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("the error is %v; want %s", err, want)
+		}
+		if entries, _ := os.ReadDir(dir); len(entries) != 1 || entries[0].Name() != "kept" {
+			t.Fatalf("after line %d the directory has %v", way.line, entries)
 		}
 	}
 }
@@ -198,5 +234,16 @@ func TestSetupLeavesAGoroutine(t *testing.T) {
 		if waits && !strings.Contains(fmt.Sprint(err), want) || !waits && err != nil {
 			t.Errorf("the goroutine waits: %v; the error is %v", waits, err)
 		}
+	}
+}
+
+func TestGoroutineOfTheSetupHidesNoFailure(t *testing.T) {
+	ContinueSimulated(t)
+	out, err := Once(Options{Duration: time.Second}, 1, func(w *World) {
+		w.GoServers(1, func(*Node) { panic("planted") })
+		go func() { select {} }()
+	})
+	if err != nil || out.Failure == nil || out.Failure.Message != "planted" {
+		t.Errorf("the run has the error %v and the failure %v", err, out.Failure)
 	}
 }

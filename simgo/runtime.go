@@ -235,7 +235,7 @@ func (r *Runtime) open() {
 	door.enterSimulator()
 	door.panicked, door.exited, door.calledC = r.panicked, r.exited, r.calledC
 	door.recovered, door.answered = r.recovered, r.answered
-	door.usesNetwork = r.refusesCallback
+	door.usesMachine = r.refusesCallback
 	r.setObservers()
 	signalHook = currentSignals
 	door.hostname = func() string { return Current().node.Name() }

@@ -2,8 +2,8 @@ package runtime
 
 import _ "unsafe" // for linkname
 
-// A callback is code of the test that the simulator calls, such as a check. It belongs to no process, so its sockets
-// and name lookups would be real. Packages syscall, internal/poll, net and net/http ask here before they use either.
+// A callback is code of the test that the simulator calls, such as a check. It belongs to no process, so its sockets,
+// name lookups, files and child processes would be real. Packages syscall, internal/poll, os, net and net/http ask here first.
 
 // simDeepestCallback is how many frames are searched for the line of a callback.
 const simDeepestCallback = 256
@@ -13,13 +13,13 @@ const simDeepestCallback = 256
 //go:linkname simInCallback
 func simInCallback() bool { return simOn(getg().bubble) && !simAsksSystem() }
 
-// simRefusesCallback reports whether the caller works for a callback that must not use the network. The simulator
+// simRefusesCallback reports whether the caller works for a callback that must not reach the real machine. The simulator
 // decides that by the stack, and fails the run. what is a phrase such as "opens a socket".
 //
 //go:linkname simRefusesCallback
 func simRefusesCallback(what string) bool {
 	gp := getg()
-	if !simInCallback() || simgoDoor.usesNetwork == nil {
+	if !simInCallback() || simgoDoor.usesMachine == nil {
 		return false
 	}
 	stack := make([]uintptr, simDeepestCallback)
@@ -31,7 +31,7 @@ func simRefusesCallback(what string) bool {
 	if pc := gp.simFirstGoStatement(); pc != 0 {
 		stack = append(stack, pc)
 	}
-	return simgoDoor.usesNetwork(what, stack)
+	return simgoDoor.usesMachine(what, stack)
 }
 
 // simFirstGoStatement returns the go statement of a callback from which a goroutine descends, or 0.

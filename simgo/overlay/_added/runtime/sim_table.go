@@ -92,7 +92,7 @@ type simTable struct {
 	calledC  func(pc uintptr, refused string)
 
 	// See sim_callback.go. The simulator sets the first.
-	usesNetwork func(what string, stack []uintptr) (refused bool)
+	usesMachine func(what string, stack []uintptr) (refused bool)
 	killStrays  func() (goStatement uintptr) // ends the goroutines that belong to no process, and tells where one was started
 
 	// Also set by the simulator, see sim_recover.go. answered is called only after recovered has returned true.

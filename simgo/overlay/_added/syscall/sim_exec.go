@@ -11,6 +11,9 @@ func simInProgram() bool
 //go:linkname simRefuse runtime.simRefuse
 func simRefuse(what, advice string) bool
 
+//go:linkname simRefusesCallback runtime.simRefusesCallback
+func simRefusesCallback(what string) bool
+
 // simProcessAdvice says what to do instead of starting a process.
 const simProcessAdvice = "run the other program as a node, or replace it in the test"
 
@@ -26,6 +29,9 @@ func (simProcessError) Unwrap() error { return ENOSYS }
 func simRefuseProcess() error {
 	if simRefuse("a child process", simProcessAdvice) {
 		return simProcessError{}
+	}
+	if simRefusesCallback("starts a process") {
+		return EPERM
 	}
 	if !simInProgram() && simIsBehindFence() {
 		return simFenceError{}

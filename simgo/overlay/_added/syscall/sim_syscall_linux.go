@@ -26,9 +26,6 @@ func runtime_simStackBounds() (low, high uintptr)
 //go:nosplit
 func runtime_simAllowAllWrites() bool
 
-//go:linkname runtime_simRefusesCallback runtime.simRefusesCallback
-func runtime_simRefusesCallback(what string) bool
-
 //go:linkname runtime_simPID runtime.simPID
 func runtime_simPID() int
 
@@ -42,7 +39,7 @@ func runtime_simExit(code int)
 //go:nocheckptr
 func simSyscall(trap, a1, a2, a3, a4, a5, a6 uintptr) (r uintptr, err Errno, ok bool) {
 	if !simInProgram() {
-		if trap == SYS_SOCKET && runtime_simRefusesCallback("opens a socket") {
+		if trap == SYS_SOCKET && simRefusesCallback("opens a socket") {
 			return ^uintptr(0), ENETDOWN, true
 		}
 		return 0, 0, false

@@ -91,7 +91,7 @@ type table struct {
 	calledC  func(pc uintptr, refused string)
 
 	// See sim_callback.go. The simulator sets the first.
-	usesNetwork func(what string, stack []uintptr) (refused bool)
+	usesMachine func(what string, stack []uintptr) (refused bool)
 	killStrays  func() (goStatement uintptr) // ends the goroutines that belong to no process, and tells where one was started
 
 	// Also set by the simulator, see sim_recover.go. answered is called only after recovered has returned true.
@@ -473,4 +473,4 @@ type who struct {
 	ordinal uint32  // in its process, from 1
 }
 
-const tableVersion uint64 = 0x5e1376d4adb565e0
+const tableVersion uint64 = 0x5dd54c633ea70081
