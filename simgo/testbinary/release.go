@@ -138,6 +138,26 @@ func CheckOut(ctx context.Context, dir, revision string) (string, error) {
 	return filepath.Join(tree, below), err
 }
 
+// ChangedFiles returns the files of the working tree that has dir which differ from a revision, or which git does not
+// know yet. Their paths are absolute, without symbolic links.
+func ChangedFiles(ctx context.Context, dir, revision string) (paths []string, _ error) {
+	b, err := newBuilder(ctx, dir, nil, nil)
+	if err != nil {
+		return nil, err
+	}
+	defer b.close()
+	top, err := b.git(dir, "rev-parse", "--show-toplevel")
+	if err != nil {
+		return nil, err
+	}
+	changed, diffErr := b.git(top, "diff", "--name-only", "--no-renames", "-z", "--end-of-options", revision, "--")
+	added, err := b.git(top, "ls-files", "--others", "--exclude-standard", "-z")
+	for _, name := range entriesOf(changed + added) {
+		paths = append(paths, filepath.Join(top, name))
+	}
+	return paths, cmp.Or(diffErr, err)
+}
+
 // IsTracked reports whether the git repository that has dir tracks a file, or any file below a directory. It does not
 // track the files of its submodules.
 func IsTracked(ctx context.Context, dir, file string) bool {

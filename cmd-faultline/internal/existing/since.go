@@ -57,7 +57,7 @@ func (r *Request) occursEarlier(ctx context.Context, dir string, f protocol.Fail
 		for _, name := range names {
 			request := r.earlier(earlierDir, name+strings.TrimPrefix(f.Test, function), f)
 			request.Schema = schema
-			if found, err := request.finds(ctx, f, dir, version); found || err != nil {
+			if found, err := request.finds(ctx, f, dir, r.Since, version); found || err != nil {
 				return found, err
 			}
 		}
@@ -112,7 +112,7 @@ func (r *Request) earlier(dir, test string, f protocol.Failure) *Request {
 }
 
 // finds runs such a request, and reports whether the failure occurs. today is the package in the working tree.
-func (r *Request) finds(ctx context.Context, f protocol.Failure, today, version string) (bool, error) {
+func (r *Request) finds(ctx context.Context, f protocol.Failure, today, revision, version string) (bool, error) {
 	dir, err := os.MkdirTemp("", "faultline-since-")
 	if err != nil {
 		return false, err
@@ -137,6 +137,9 @@ func (r *Request) finds(ctx context.Context, f protocol.Failure, today, version 
 	}
 	i := slices.IndexFunc(reports, func(r protocol.Report) bool { return r.Outcome != nil && r.Outcome.HasWanted })
 	if i < 0 || err != nil {
+		return false, err
+	}
+	if err := b.checkIsolation(ctx, reports, r.dir, today, revision); err != nil {
 		return false, err
 	}
 	neverPasses := func(f finding.Finding) bool { return f.Always || f.Class == finding.Native }

@@ -146,3 +146,48 @@ func TestOld(t *testing.T) { t.Error("an old flaw") }
 		t.Errorf("the new failures are %v, want %v with the name of its fixture\n%s", got, want, out)
 	}
 }
+
+// An absolute path leads the revision to today's files, so it fails there too.
+func TestSinceWithAbsolutePaths(t *testing.T) {
+	needs(t, "END_TO_END")
+	t.Setenv("FAULTLINE_ARTIFACTS", "off")
+	dir := t.TempDir()
+	writeFiles(t, dir, map[string]string{
+		"go.mod":     "module example.com/m\n\ngo 1.26\n\nrequire example.com/lib v0.0.0\n\nreplace example.com/lib => " + dir + "/lib\n",
+		"lib/go.mod": "module example.com/lib\n\ngo 1.26\n",
+		"lib/lib.go": "package lib\n\nconst Answer = `right`\n",
+		"answer.txt": "right",
+		"code/m_test.go": `package m
+
+import ("example.com/lib"; "testing")
+
+func TestCode(t *testing.T) {
+	if lib.Answer != "right" {
+		t.Error("wrong code")
+	}
+}
+`,
+		"data/m_test.go": `package m
+
+import ("os"; "testing")
+
+func TestData(t *testing.T) {
+	if text, _ := os.ReadFile(os.Getenv("ANSWER")); string(text) != "right" {
+		t.Error("wrong data")
+	}
+}
+
+func TestOld(t *testing.T) { t.Error("an old flaw") }
+`})
+	git(t, dir, "init")
+	git(t, dir, "add", ".")
+	git(t, dir, "commit", "--message=a change")
+	edit(t, filepath.Join(dir, "lib/lib.go"), "right", "wrong")
+	edit(t, filepath.Join(dir, "answer.txt"), "right", "wrong")
+	t.Setenv("ANSWER", filepath.Join(dir, "answer.txt"))
+	result, out := run(t, dir, "--since=HEAD", "--seeds=1", "./code", "./data")
+	want := map[string]string{"TestCode": string(finding.Alone), "TestData": string(finding.Alone)}
+	if got := classes(result); !maps.Equal(got, want) || !strings.Contains(out, "an absolute path leads it to today's") {
+		t.Errorf("the new failures are %v, want %v\n%s", got, want, out)
+	}
+}
