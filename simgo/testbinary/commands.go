@@ -6,11 +6,13 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"go/build"
 	"iter"
 	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -89,6 +91,7 @@ type listedPackage struct {
 // listedModule is a module as go list prints it.
 type listedModule struct {
 	Path, Version, Dir, GoVersion string
+	Main                          bool
 	Replace                       *listedModule
 }
 
@@ -154,7 +157,7 @@ func (b *builder) addCommands(p *plan, commands []planCommand, flags []string) {
 		for _, c := range members[from] {
 			c.Build = len(p.Builds)
 			if err != nil {
-				c.Problem = cmp.Or(c.Problem, err.Error())
+				c.Problem = cmp.Or(c.Problem, c.lacksTool(c.pattern, err.Error()), err.Error())
 			}
 		}
 		p.Builds = append(p.Builds, planBuild{Release: from.release, Packages: packages})
@@ -286,7 +289,7 @@ func (c *planCommand) find(found []listedPackage) bool {
 	case i < 0:
 		c.Problem = notOnePackage
 	case found[i].Error != nil && found[i].Name != "main":
-		c.Problem = found[i].Error.Err
+		c.Problem = cmp.Or(c.lacksTool(found[i].ImportPath, found[i].Error.Err), found[i].Error.Err)
 	case found[i].Name != "main":
 		c.Problem = fmt.Sprintf("%s is package %s; name a main package", found[i].ImportPath, found[i].Name)
 	default:
@@ -315,6 +318,23 @@ func (c *planCommand) check(packages []listedPackage) {
 	if problems != nil || i < 0 || packages[i].Export == "" {
 		c.Problem = "the go command cannot build it:\n" + strings.Join(problems, "\n")
 	}
+	if i >= 0 && packages[i].Module != nil && !packages[i].Module.Main {
+		c.Problem = cmp.Or(c.lacksTool(c.Path, c.Problem), c.Problem)
+	}
+}
+
+// lacksDependency matches what the go command says of a package that go mod tidy has seen no need for.
+var lacksDependency = regexp.MustCompile(`missing go\.sum entry|no required module provides package|` +
+	`cannot find module providing package|is replaced but not required|updates to go\.mod needed`)
+
+// lacksTool returns the problem of a command of another module, if the go command says that the test's module lacks
+// a dependency. Otherwise it returns "". The go command advises go get, which the next go mod tidy would undo.
+func (c *planCommand) lacksTool(path, said string) string {
+	if c.from.release || !lacksDependency.MatchString(said) || build.IsLocalImport(path) || filepath.IsAbs(path) {
+		return ""
+	}
+	return fmt.Sprintf("the test's module lacks packages that it needs, because no test imports it; add a tool line to go.mod:\n"+
+		"\tgo mod edit -tool=%s && go mod tidy", path)
 }
 
 // exportArchives makes go list -export compile packages. Since Go 1.28 it otherwise only checks their types.
