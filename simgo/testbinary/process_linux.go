@@ -30,20 +30,26 @@ func standardErrorOf(pid int) *os.File {
 	}
 	// A socket cannot be opened, and a file would have another position. The system may forbid a copy of the descriptor.
 	if info.Mode()&(os.ModeCharDevice|os.ModeNamedPipe) == 0 && !appends(pid) {
-		const pidfdOpen, pidfdGetfd = 434, 438
-		process, _, errno := syscall.Syscall(pidfdOpen, uintptr(pid), 0, 0)
-		if errno != 0 {
-			return nil
+		if fd, ok := copyOfStandardError(pid); ok {
+			return os.NewFile(fd, path)
 		}
-		defer func() { _ = syscall.Close(int(process)) }()
-		fd, _, errno := syscall.Syscall(pidfdGetfd, process, 2, 0)
-		if errno != 0 {
-			return nil
+		if output, err := os.Stat(fmt.Sprintf("/proc/%d/fd/1", pid)); err != nil || os.SameFile(info, output) {
+			return nil // the process would write over what is appended
 		}
-		return os.NewFile(fd, path)
 	}
 	f, _ := os.OpenFile(path, os.O_WRONLY|os.O_APPEND, 0) // nil after an error
 	return f
+}
+
+func copyOfStandardError(pid int) (fd uintptr, ok bool) {
+	const pidfdOpen, pidfdGetfd = 434, 438
+	process, _, errno := syscall.Syscall(pidfdOpen, uintptr(pid), 0, 0)
+	if errno != 0 {
+		return 0, false
+	}
+	defer func() { _ = syscall.Close(int(process)) }()
+	fd, _, errno = syscall.Syscall(pidfdGetfd, process, 2, 0)
+	return fd, errno == 0
 }
 
 // appends reports whether a process has opened its standard error with O_APPEND.
