@@ -134,7 +134,7 @@ func (w *World) addName(call, name string, port uint16, nodes []*Node) {
 //
 // Such programs run on Linux, on amd64 and arm64, and with the Go releases that package simgo/overlay supports. On macOS and Windows, which
 // are experimental, the test runs in a Linux container. If programs cannot run, the test is skipped with a message on the terminal. It fails
-// instead during a replay, or with FAULTLINE_PROGRAMS=required, which is the default on Linux with CI=true.
+// instead during a replay, or with FAULTLINE_PROGRAMS=required, which is the default on Linux in a CI job.
 func ContinueSimulated(t *testing.T) {
 	t.Helper()
 	programs.Continue(t)

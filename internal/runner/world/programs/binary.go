@@ -5,6 +5,7 @@ import (
 	"os"
 	"runtime"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -61,12 +62,28 @@ func Skip(t *testing.T, why string) {
 	switch setting := os.Getenv(env.Prefix + "PROGRAMS"); {
 	case setting == env.ProgramsRequired:
 		t.Fatal("faultline: " + why)
-	case setting == "" && runtime.GOOS == "linux" && os.Getenv("CI") == "true":
-		t.Fatalf("faultline: %s\nThis is a failure because CI=true. Set %sPROGRAMS=%s to skip the test.", why, env.Prefix, env.ProgramsOptional)
+	case setting == "" && runtime.GOOS == "linux" && signOfCI() != "":
+		t.Fatalf("faultline: %s\nThis is a failure because %s. Set %sPROGRAMS=%s to skip the test.", why, signOfCI(), env.Prefix, env.ProgramsOptional)
 	}
 	first, _, _ := strings.Cut(why, "\n")
 	testbinary.AnnounceSkip(t, first)
 	t.Skipf("faultline: %s\nSet %sPROGRAMS=%s to make this a failure.", why, env.Prefix, env.ProgramsRequired)
+}
+
+// ciVariables are set in jobs of CI services. Azure Pipelines, older Jenkins, TeamCity, CodeBuild and Bamboo do not set CI.
+var ciVariables = []string{"CI", "TF_BUILD", "JENKINS_URL", "TEAMCITY_VERSION", "CODEBUILD_BUILD_ID", "bamboo_buildKey"}
+
+// signOfCI says which variable shows that the test runs in a CI job, where nobody would notice a skip. It returns "" elsewhere.
+func signOfCI() string {
+	for _, name := range ciVariables {
+		value := os.Getenv(name)
+		if isOn, err := strconv.ParseBool(value); err == nil && !isOn {
+			return ""
+		} else if value != "" {
+			return name + "=" + value
+		}
+	}
+	return ""
 }
 
 // WhyUnavailable says why ordinary Go programs cannot run natively on a system, and what to do. It is
