@@ -81,7 +81,8 @@ func (c *Command) Nodes() []*Node {
 }
 
 // Env sets environment variables, each written as NAME=value. The command also inherits those of the test,
-// unless [Command.ClearEnv] is called.
+// unless [Command.ClearEnv] is called. It never inherits a variable that looks like a secret, such as API_TOKEN or
+// a URL with a password, because what it prints becomes a part of artifacts.
 func (c *Command) Env(variables ...string) *Command {
 	if !c.world.before("Command.Env") {
 		return c

@@ -115,6 +115,7 @@ func (w *World) CrashProfile(p simdisk.Profile, nodes ...*Node) {
 //
 // A panic in an HTTP handler fails the run too, unless its value is [net/http.ErrAbortHandler]. So does a runtime
 // error that a middleware recovers and turns into status 500. If such a panic is deliberate, the process goes on.
+// So it does for the error of a write to a client that has gone, and under a workload for all but runtime errors.
 func (w *World) FailStop(deliberate func(n *Node, message string) bool) {
 	if !w.before("FailStop") || deliberate == nil {
 		return

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"log"
+	"net"
 	"net/http"
 	"os"
 	"strings"
@@ -96,6 +97,56 @@ func TestPanicInHandler(t *testing.T) {
 			if !strings.Contains(strings.Split(stack, "\n")[1], c.blamed) {
 				t.Errorf("%s: the stack does not begin in %s:\n%s", name, c.blamed, stack)
 			}
+		}
+	}
+}
+
+func TestPanicAfterAClientHasGone(t *testing.T) {
+	needsPrograms(t)
+	ContinueSimulated(t)
+	writeUntilError := func(to io.Writer) {
+		for {
+			time.Sleep(100 * time.Millisecond)
+			if _, err := to.Write(make([]byte, 8192)); err != nil {
+				panic(fmt.Errorf("cannot write: %w", err))
+			}
+		}
+	}
+	for _, isToBackend := range []bool{false, true} {
+		out, err := Once(Options{}, 1, func(w *World) {
+			w.Faults(nil)
+			w.GoServer("backend", func(*Node) { panic(http.ListenAndServe(":80", nil)) })
+			w.GoServer("app", func(*Node) {
+				panic(http.ListenAndServe(":80", http.HandlerFunc(func(rw http.ResponseWriter, _ *http.Request) {
+					if !isToBackend {
+						writeUntilError(rw)
+					}
+					conn, _ := net.Dial("tcp", "backend:80") // it hangs up on what is no request
+					_, _ = io.WriteString(conn, "no\r\n\r\n")
+					writeUntilError(conn)
+				})))
+			})
+			w.GoClient("alice", func(*Client) {
+				time.Sleep(time.Second)
+				post(&http.Client{Timeout: 50 * time.Millisecond}, "http://app/")
+			})
+		})
+		if err != nil || (out.Failure != nil) != isToBackend {
+			t.Errorf("a write to the backend %t: got %v, %v", isToBackend, out.Failure, err)
+		}
+	}
+}
+
+func TestUnderAWorkloadOnlyRuntimeErrorsFail(t *testing.T) {
+	needsPrograms(t)
+	ContinueSimulated(t)
+	for fails, handler := range map[bool]http.HandlerFunc{true: indexesNothing, false: panicsWith("on purpose")} {
+		out, err := Once(Options{}, 1, func(w *World) {
+			w.parts.Rehearsal() // as a workload does
+			w.GoClient("app", func(*Client) { serveOnce(handler, false) })
+		})
+		if err != nil || (out.Failure != nil) != fails {
+			t.Errorf("got %v, %v; want a failure: %t", out.Failure, err, fails)
 		}
 	}
 }

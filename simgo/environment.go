@@ -5,6 +5,7 @@ import (
 	"io"
 	"net"
 	"os"
+	"regexp"
 	"runtime"
 	"slices"
 	"strings"
@@ -41,14 +42,26 @@ func DescribesHost(name string) bool {
 	return hostVariables[name] || slices.ContainsFunc(hostPrefixes, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
 }
 
+var (
+	secretName = regexp.MustCompile(`(?i)secret|passw(or)?d|passphrase|credential|token|api_?key|private_key|(^|_)(key|pass|pat|auth|jwt|dsn)$`)
+	// secretValue matches a URL or a connection string with a password, and a private key.
+	secretValue = regexp.MustCompile(`(?i)://[^/:@\s]*:[^/@\s]+@|\bpassword=|PRIVATE KEY-----`)
+)
+
+// MayBeSecret reports whether an environment variable looks like a secret. Commands do not inherit it, because what they
+// print becomes a part of artifacts.
+func MayBeSecret(name, value string) bool {
+	return secretName.MatchString(name) || secretValue.MatchString(value)
+}
+
 // AssertionsFile is the device to which the Antithesis SDK in a program writes its assertions.
 const AssertionsFile = "/dev/assertions"
 
 // assertionsVariable tells the SDK where to write.
 const assertionsVariable = "ANTITHESIS_SDK_LOCAL_OUTPUT"
 
-// filtered is an environment of the test, and what programs find of it.
-type filtered struct{ test, programs []string }
+// filtered is an environment of the test, and what programs and commands find of it.
+type filtered struct{ test, programs, commands []string }
 
 // lastFiltered saves the runs of a small test a twentieth of their time.
 var lastFiltered atomic.Pointer[filtered] //faultline:allow package-var it is a cache
@@ -58,19 +71,24 @@ func nodeEnv() []string {
 	return []string{"HOME=/root", "PATH=/usr/local/bin:/usr/bin:/bin", "USER=root", assertionsVariable + "=" + AssertionsFile}
 }
 
-// programEnv returns what programs find of the environment of the test: everything except
-// for variables that describe the real machine. Callers must not change the result.
-func programEnv(environ []string) []string {
+// filterEnv returns what programs find of the environment of the test: everything except
+// for variables that describe the real machine. Commands also lack secrets. Callers must not change the result.
+func filterEnv(environ []string) *filtered {
 	if last := lastFiltered.Load(); last != nil && slices.Equal(last.test, environ) {
-		return last.programs
+		return last
 	}
-	env := nodeEnv()
+	env := &filtered{test: environ, programs: nodeEnv(), commands: nodeEnv()}
 	for _, pair := range environ {
-		if name, _, _ := strings.Cut(pair, "="); !DescribesHost(name) {
-			env = append(env, pair)
+		name, value, _ := strings.Cut(pair, "=")
+		if DescribesHost(name) {
+			continue
+		}
+		env.programs = append(env.programs, pair)
+		if !MayBeSecret(name, value) {
+			env.commands = append(env.commands, pair)
 		}
 	}
-	lastFiltered.Store(&filtered{environ, env})
+	lastFiltered.Store(env)
 	return env
 }
 

@@ -3,10 +3,12 @@ package simgo_test
 import (
 	"os"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo"
 )
 
 // TestEnvironment gives a program the variables of the test, and none of the real machine.
@@ -54,6 +56,23 @@ func TestTimeZone(t *testing.T) {
 		}
 		if time.Local != zone {
 			t.Errorf("the run has left the zone %v to the test, not %v", time.Local, zone)
+		}
+	}
+}
+
+func TestMayBeSecret(t *testing.T) {
+	for pair, want := range map[string]bool{
+		"GITHUB_TOKEN=x":                 true,
+		"AWS_SECRET_ACCESS_KEY=x":        true,
+		"PGPASSWORD=x":                   true,
+		"STRIPE_KEY=x":                   true,
+		"DATABASE_URL=mysql://me:x@db/a": true,
+		"DATABASE_URL=mysql://db:3306/a": false,
+		"KEY_COUNT=3":                    false,
+		"LOG_LEVEL=debug":                false,
+	} {
+		if name, value, _ := strings.Cut(pair, "="); simgo.MayBeSecret(name, value) != want {
+			t.Errorf("%s: want %t", pair, want)
 		}
 	}
 }

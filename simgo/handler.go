@@ -30,6 +30,7 @@ func (r *Runtime) recovered(goroutine uint64, v any) (isSuspect bool) {
 	losesStack := isRuntimeError && strings.HasPrefix(by.Function, "net/http.(*timeoutHandler).")
 	switch {
 	case r.givesUp(v):
+	case !isRuntimeError && r.ExcusesHandler != nil && isHTTPServer(by.Function) && r.ExcusesHandler(p.node, v):
 	case isHTTPServer(by.Function) || losesStack:
 		r.failHandler(p, handlerPanic{message: text(v), stack: stackOfPanic()}, "the server has recovered it")
 	case isRuntimeError && UnderTest(by): // package fmt expects nil receivers to panic

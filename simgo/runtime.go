@@ -59,6 +59,10 @@ type Runtime struct {
 	// proved. It is for the replay of a schedule that was recorded with a deadlock.
 	ExpectDeadlock bool
 
+	// ExcusesHandler, if set, reports whether the panic of an HTTP handler only ends its request. It is not asked
+	// about runtime errors.
+	ExcusesHandler func(n *kernel.Node, value any) bool
+
 	// MayGiveUp, if set, reports whether programs have met an error that they need not survive. A
 	// panic is then deliberate, unless it is a runtime error. It serves package scenario.
 	MayGiveUp func() bool
@@ -82,9 +86,9 @@ type Runtime struct {
 	sim            *kernel.Sim // nil until the first program starts
 	options        runOptions
 	given          []choice
-	misuse         error    // of what was given
-	packages       []int    // that a process initializes
-	env            []string // of a process when it starts
+	misuse         error     // of what was given
+	packages       []int     // that a process initializes
+	env            *filtered // of a process when it starts
 	inherited      inheritance
 	machines       []*machine // by the index of the node; nil for a node that has run no program
 	machineCount   int
@@ -178,7 +182,7 @@ func New(cfg *kernel.Config) (*Runtime, error) {
 		options:   runOptions{seed: cfg.Seed, replay: cfg.Replay != nil, stacks: cfg.Level == kernel.LevelFull},
 		packages:  packages,
 		isTraced:  cfg.Level == kernel.LevelFull,
-		env:       programEnv(os.Environ()),
+		env:       filterEnv(os.Environ()),
 		processes: make([]*Process, 1),
 		nodes:     make([]*kernel.Node, 1),
 		places:    places{},

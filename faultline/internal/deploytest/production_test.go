@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -36,6 +37,19 @@ func TestClearEnv(t *testing.T) {
 		fetch(w, &got, "inherits/env", "clear/env")
 	})
 	equal(t, got, "a true", "b false")
+}
+
+func TestCommandInheritsNoSecret(t *testing.T) {
+	const secret = "postgres://app:made-up@db/app"
+	t.Setenv("GIVEN", secret)
+	t.Setenv("STRAY", "1")
+	var got []string
+	run(t, func(w *faultline.World) {
+		w.Command("inherits", stamped)
+		w.Command("gets", stamped).Env("GIVEN=" + os.Getenv("GIVEN"))
+		fetch(w, &got, "inherits/env", "gets/env")
+	})
+	equal(t, got, " true", secret+" true")
 }
 
 func TestExitCodesAndMissingFiles(t *testing.T) {

@@ -78,7 +78,8 @@ func (c *Command) program(call, pkg string, replica int, args []string) kernel.F
 		err = fmt.Errorf("%w; write it as a constant in the call, or add this comment to the test's package: %s %s",
 			err, testbinary.CommandDirective, pkg)
 	}
-	if replica == 0 { // once for all replicas
+	if !slices.Contains(c.set.unbuilt, pkg) { // once for all servers
+		c.set.unbuilt = append(c.set.unbuilt, pkg)
 		c.set.sim.Misuse(fmt.Errorf("faultline: %s %q of %s: %w", call, pkg, c.Name, err))
 	}
 	return machines.Idle

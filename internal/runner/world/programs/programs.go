@@ -37,6 +37,9 @@ type Set struct {
 	Test    *unit.Test     // the only program, which judges its own exit; nil in a cluster
 	Logs    logs.Recorder
 
+	// HasWorkload says that checks judge all that the clients see.
+	HasWorkload bool
+
 	cfg      Config
 	sim      *kernel.Sim
 	machines *machines.Set
@@ -48,6 +51,7 @@ type Set struct {
 	servers  []string            // nodes whose programs should not end
 	jobs     []*machines.Machine // whose programs end in the start-up phase
 	commands []*Command
+	unbuilt  []string // packages of commands that have a setup error
 	roles    []*loggedRole
 
 	remarks []run.Remark
@@ -87,18 +91,12 @@ func (p *Set) Enable() bool {
 	p.Runtime.Supervise = func(n *kernel.Node) func() bool { return supervisor.AfterExit(n, p.machines.Injector) }
 	p.Runtime.BackOff = p.cfg.Backoff.AfterExit
 	p.Runtime.FailStop = p.failStop
-	p.Runtime.JudgesHandlers = p.judgesHandlers
+	p.Runtime.JudgesHandlers, p.Runtime.ExcusesHandler = p.judgesHandlers, p.excusesHandler
 	p.Runtime.MustFinish = func(n *kernel.Node) bool { return p.machines.Of(n).Kind == machines.GoClient }
 	p.Runtime.ExpectDeadlock = p.cfg.ExpectDeadlock
 	p.Runtime.FailOnLeaks = p.cfg.FailOnLeaks
 	p.Runtime.StepLimit = p.cfg.StepLimit
 	return p.Any()
-}
-
-// judgesHandlers reports whether a panic in an HTTP handler of a node is a failure. An ordinary test may provoke such a
-// panic, and a ready-made service is not under test.
-func (p *Set) judgesHandlers(n *kernel.Node) bool {
-	return p.Test == nil && p.machines.Of(n).Kind != machines.Service
 }
 
 // installSystemCalls leads the sockets and files of programs to the network and the disks.

@@ -3,6 +3,7 @@ package programs
 import (
 	"cmp"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"time"
@@ -14,6 +15,7 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
 	"github.com/hmdsefi/faultline/simgo/gofs"
+	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
 // Report adds the programs to the result of a run that has ended.
@@ -47,6 +49,9 @@ func (p *Set) explainFailure() {
 			f.Message += fmt.Sprintf("\n%s (%s, first at %v)", text, human.Plural(e.Times, "time"), e.First)
 		}
 	}
+	if names := p.withheldVariables(); names != nil {
+		f.Message += "\ncommands do not inherit what may be a secret, such as " + human.List(names, 5) + "; pass a made-up value with Command.Env"
+	}
 	if f.Facts != nil && f.Facts.Breach != nil { // a scenario has many findings, so its summary says this once
 		p.remarkOnRefusals()
 		return
@@ -67,6 +72,22 @@ func (p *Set) explainFailure() {
 			f.Message += fmt.Sprintf("\nnot simulated: %s (%s%s)", r.Why, human.Plural(r.Times, "time"), firstAt(r.At))
 		}
 	}
+}
+
+// withheldVariables returns the secrets of the test's environment that have been asked for, and that no command is given.
+func (p *Set) withheldVariables() (names []string) {
+	if !slices.ContainsFunc(p.commands, func(c *Command) bool { return !c.ClearEnv }) {
+		return nil
+	}
+	for _, name := range testbinary.VariablesRead() {
+		isGiven := func(c *Command) bool {
+			return slices.ContainsFunc(c.Env, func(pair string) bool { return strings.HasPrefix(pair, name+"=") })
+		}
+		if simgo.MayBeSecret(name, os.Getenv(name)) && !slices.ContainsFunc(p.commands, isGiven) {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 // mergeRefusals joins the refusals that differ only in their node.
