@@ -91,12 +91,12 @@ type Aim struct {
 
 // Cluster is what a run shows of its servers, for a search that takes them away.
 type Cluster struct {
-	Takedowns    []fault.Takedown // empty if no server may be taken away
-	Ready        time.Duration    // when the fault phase begins
-	Quiet        time.Duration    // when it ends
-	CanResize    bool             // the test has a quiet phase, and no script that relies on its time
-	Unrestricted bool             // faults have no budget
-	Writes       takeover.Writes  `json:",omitempty"`
+	Allowed      []fault.Allowance // empty unless there are two or more servers
+	Ready        time.Duration     // when the fault phase begins
+	Quiet        time.Duration     // when it ends
+	CanResize    bool              // the test has a quiet phase, and no script that relies on its time
+	Unrestricted bool              // faults have no budget
+	Writes       takeover.Writes   `json:",omitempty"`
 
 	// HasListedOperations says that one client sends a short list of operations, each once.
 	HasListedOperations bool

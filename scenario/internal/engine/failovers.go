@@ -40,16 +40,17 @@ func prepareFailover(m *model.Model, s *system.System) {
 // replicas keep their leases.
 func offerFailovers(s *system.System, hasDefaultFaults bool) {
 	s.Plan.HasListedOperations = true
-	s.Plan.Takedowns = func() []fault.Takedown {
+	s.Plan.Allowances = func() []fault.Allowance {
 		rules := s.Plan.Rules()
 		if hasDefaultFaults {
 			rules = slices.Concat(fault.LongOutages(), rules) // Those come first, because no seed has them.
 		}
 		replicas := slices.Concat(s.Replicas...)
-		list := slices.DeleteFunc(s.Machines.Injector.Takedowns(rules), func(t fault.Takedown) bool { return !slices.Contains(replicas, t.Victim) })
-		for i, t := range list {
-			if hasDefaultFaults && t.Fault.Kind == fault.Isolate && len(t.Fault.Peers) > 0 {
-				list[i].Fault.Peers = slices.Concat(t.Fault.Peers, s.Services.Names())
+		list := s.Machines.Injector.Allowances(rules)
+		for i, a := range list {
+			list[i].Victims = slices.DeleteFunc(a.Victims, func(victim string) bool { return !slices.Contains(replicas, victim) })
+			if hasDefaultFaults && a.Rule.Kind == fault.Isolate && len(a.Rule.Peers) > 0 {
+				list[i].Rule.Peers = slices.Concat(a.Rule.Peers, s.Services.Names())
 			}
 		}
 		return list

@@ -38,7 +38,7 @@ func (l *learner) dropBrokenReplicas(seen *sightings) {
 	for _, r := range l.Election.Refusals {
 		if isDoubtful(r) {
 			first := slices.IndexFunc(seen.refusals, func(s refusedStep) bool { return s.HasTextOf(r) })
-			l.references.Observe(reference.Variation{}, func(c *client.Client) { seen.awaitTakeover(c, seen.refusals[first].step) })
+			l.references.Observe(reference.Variation{}, func(c *client.Client) { seen.askWithoutLeader(c, seen.refusals[first].step) })
 		}
 	}
 	l.Election.Refusals = slices.DeleteFunc(l.Election.Refusals, isDoubtful)
@@ -47,11 +47,11 @@ func (l *learner) dropBrokenReplicas(seen *sightings) {
 	}
 }
 
-// awaitTakeover stops the replica that accepts a step, and repeats that step until another replica deals with it.
-func (s *sightings) awaitTakeover(c *client.Client, step int) {
+// askWithoutLeader stops the replica that accepts a step, and repeats that step until another replica deals with it.
+func (s *sightings) askWithoutLeader(c *client.Client, step int) {
 	sendSlowly(c, judge.FirstSteps(step+1).Steps())
 	action, leader := &c.Steps[step].Action, c.Router.Latest
-	askOthers := func() (hasTakenOver bool) {
+	askOthers := func() (isAccepted bool) {
 		for replica := range action.API.Replicas {
 			if replica == leader {
 				continue
@@ -61,10 +61,10 @@ func (s *sightings) awaitTakeover(c *client.Client, step int) {
 			if isKnown, _ := c.Model.Election.Match(refusal); isKnown {
 				s.refusals = append(s.refusals, refusedStep{client.Refused{Refusal: refusal, Replica: replica}, step})
 			} else if !got.IsMissing() { // It may fail a repeat, but a broken replica would not change its response.
-				s.accepted, hasTakenOver = append(s.accepted, stepAt{step, replica}), true
+				s.accepted, isAccepted = append(s.accepted, stepAt{step, replica}), true
 			}
 		}
-		return hasTakenOver
+		return isAccepted
 	}
 	askOthers()
 	c.System.StopServer(action.API.Hosts()[leader])

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
-	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/runner/report"
 )
@@ -38,10 +37,10 @@ func (c *coverage) count(failed bool) {
 // addBase counts a run without faults. o is nil if the run has not ended.
 func (c *coverage) addBase(o *Observation, failed bool) {
 	c.count(failed)
-	if o != nil && len(o.Cluster.Takedowns) > 0 {
-		c.servers = serversOf(o.Cluster.Takedowns)
-		c.isLimited = !slices.ContainsFunc(o.Cluster.Takedowns, func(t fault.Takedown) bool { return t.For.Max == 0 })
-		c.hasLong = slices.ContainsFunc(o.Cluster.Takedowns, func(t fault.Takedown) bool { return t.IsLong })
+	if o != nil && len(o.Takedowns) > 0 {
+		c.servers = serversOf(o.Takedowns)
+		c.isLimited = !slices.ContainsFunc(o.Takedowns, func(t Takedown) bool { return t.For.Max == 0 })
+		c.hasLong = slices.ContainsFunc(o.Takedowns, func(t Takedown) bool { return t.IsLong })
 	}
 }
 

@@ -49,7 +49,7 @@ func (t *Table) followUp(followUp FollowUp, first Outage, variant int, limit tim
 // mayOverlap reports whether the test's budget of faults lets two servers be away at once.
 func (t *Table) mayOverlap() bool {
 	const leastServers = 5 // of which a majority must stay
-	return t.system.Unrestricted || len(t.servers) >= leastServers
+	return t.cluster.Unrestricted || len(t.servers) >= leastServers
 }
 
 // slowestTakeover returns the takeover of the first victim. Without one it returns an eighth of the fault phase.
@@ -61,12 +61,12 @@ func (t *Table) slowestTakeover() time.Duration {
 }
 
 // firstAllowed returns a takedown of the first of these kinds that the rules allow for a server.
-func (t *Table) firstAllowed(victim int, kinds []fault.Kind) (d fault.Takedown, ok bool) {
+func (t *Table) firstAllowed(victim int, kinds []fault.Kind) (d Takedown, ok bool) {
 	allowed := t.takedownsOf(victim)
 	for _, kind := range kinds {
-		if i := slices.IndexFunc(allowed, func(d fault.Takedown) bool { return d.Fault.Kind == kind && !d.IsLong }); i >= 0 {
+		if i := slices.IndexFunc(allowed, func(d Takedown) bool { return d.kind() == kind && !d.IsLong }); i >= 0 {
 			return allowed[i], true
 		}
 	}
-	return fault.Takedown{}, false
+	return Takedown{}, false
 }

@@ -15,6 +15,7 @@ import (
 type Observation struct {
 	// These fields are for a run without faults.
 	Cluster     *run.Cluster    `json:",omitempty"`
+	Takedowns   []Takedown      `json:",omitempty"`
 	HasPrograms bool            `json:",omitempty"`
 	Moments     []OperationTime `json:",omitempty"` // one successful operation for each function; empty without a history
 
@@ -35,9 +36,15 @@ type OperationTime struct {
 
 // Observe implements [run.Experiment].
 func (r *Run) Observe(x *run.Result) any {
-	system, h, faults := x.System.Cluster(), x.System.History, x.System.Injector.Faults()
+	h, faults := x.System.History, x.System.Injector.Faults()
 	if len(r.Outages) == 0 {
-		return &Observation{Cluster: &system, HasPrograms: x.System.HasPrograms, Moments: moments(h, system)}
+		cluster := x.System.Cluster()
+		return &Observation{
+			Cluster:     &cluster,
+			Takedowns:   takedownsIn(cluster.Allowed, ways),
+			HasPrograms: x.System.HasPrograms,
+			Moments:     moments(h, cluster),
+		}
 	}
 	o := &Observation{Fired: true}
 	for n, outage := range r.Outages {
@@ -46,7 +53,7 @@ func (r *Run) Observe(x *run.Result) any {
 		})
 	}
 	if first := r.Outages[0]; o.Fired && first.Trigger == "" {
-		o.Takeover, o.IsStalled = takeover.Measure(h.All(), takeover.Outage{Start: first.At, End: first.At + first.For}, system.Writes)
+		o.Takeover, o.IsStalled = takeover.Measure(h.All(), takeover.Outage{Start: first.At, End: first.At + first.For}, x.System.Cluster().Writes)
 	}
 	return o
 }
@@ -56,26 +63,26 @@ const warmUpDivisor = 16
 
 // moments picks the first successful operation of each function, once the system has worked for a while. It leaves half
 // of the fault phase to the faults.
-func moments(h *history.History, system run.Cluster) (picked []OperationTime) {
-	if system.HasListedOperations {
-		return listedMoments(h, system)
+func moments(h *history.History, cluster run.Cluster) (picked []OperationTime) {
+	if cluster.HasListedOperations {
+		return listedMoments(h, cluster)
 	}
 	var successes []*history.Operation
 	for op := range h.All() {
-		isWatched := op.Status == history.OK && system.Writes.Group(op) != ""
-		if isWatched && op.Invoke.Time > system.Ready && op.Return.Time < (system.Ready+system.Quiet)/2 {
+		isWatched := op.Status == history.OK && cluster.Writes.Group(op) != ""
+		if isWatched && op.Invoke.Time > cluster.Ready && op.Return.Time < (cluster.Ready+cluster.Quiet)/2 {
 			successes = append(successes, op)
 		}
 	}
 	if len(successes) == 0 {
 		return nil
 	}
-	earliest := min(successes[0].Return.Time+(system.Quiet-system.Ready)/warmUpDivisor, successes[len(successes)-1].Invoke.Time)
+	earliest := min(successes[0].Return.Time+(cluster.Quiet-cluster.Ready)/warmUpDivisor, successes[len(successes)-1].Invoke.Time)
 	var functions []string
 	for _, op := range successes {
-		if name := system.Writes.Group(op); op.Invoke.Time >= earliest && !slices.Contains(functions, name) {
+		if name := cluster.Writes.Group(op); op.Invoke.Time >= earliest && !slices.Contains(functions, name) {
 			functions = append(functions, name)
-			picked = append(picked, OperationTime{IdleAt: idleBefore(h, op, system.Ready), Call: op.Invoke.Time, Return: op.Return.Time})
+			picked = append(picked, OperationTime{IdleAt: idleBefore(h, op, cluster.Ready), Call: op.Invoke.Time, Return: op.Return.Time})
 		}
 	}
 	slices.SortStableFunc(picked, func(a, b OperationTime) int { return cmp.Compare(a.Call, b.Call) })
@@ -84,9 +91,9 @@ func moments(h *history.History, system run.Cluster) (picked []OperationTime) {
 
 // listedMoments returns all successful operations. The work that an operation leaves behind has had the most time right
 // before the next call, so that is the idle moment.
-func listedMoments(h *history.History, system run.Cluster) (all []OperationTime) {
+func listedMoments(h *history.History, cluster run.Cluster) (all []OperationTime) {
 	for op := range h.All() {
-		if idleAt := op.Invoke.Time - time.Millisecond; op.Status == history.OK && idleAt > system.Ready && op.Return.Time < system.Quiet {
+		if idleAt := op.Invoke.Time - time.Millisecond; op.Status == history.OK && idleAt > cluster.Ready && op.Return.Time < cluster.Quiet {
 			all = append(all, OperationTime{IdleAt: idleAt, Call: op.Invoke.Time, Return: op.Return.Time})
 		}
 	}

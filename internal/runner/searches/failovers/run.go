@@ -9,7 +9,6 @@ package failovers
 import (
 	"fmt"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -31,16 +30,16 @@ type Run struct {
 	Outages    []Outage
 }
 
-// Outage is one fault of a run.
+// Outage is a takedown with its time.
 type Outage struct {
-	Takedown string        // the name of a fault.Takedown
+	Takedown string        // the name of a [Takedown], which has the whole faults
 	Victim   int           // the position among [serversOf]
 	At       time.Duration // in whole microseconds
 	For      time.Duration // in whole milliseconds
 	Trigger  Trigger       // what the fault waits for from At on
 }
 
-// faultID returns the ID of the fault, which has position n in its run.
+// faultID returns the ID of the first fault of the outage, which has position n in its run.
 func (s Outage) faultID(n int) string { return fmt.Sprintf("failover/%s#%d", s.Takedown, n+1) }
 
 // Trigger is an action of the victim at which a fault begins. The empty trigger waits for nothing.
@@ -51,6 +50,17 @@ const (
 	afterSend  Trigger = "send"
 	beforeSync Trigger = "sync"
 )
+
+// on returns the trigger for the faults of a victim.
+func (t Trigger) on(victim string) fault.Trigger {
+	switch t {
+	case afterSend:
+		return fault.Trigger{Op: "send", After: true, Node: victim}
+	case beforeSync:
+		return fault.Trigger{Op: "sync", Node: victim}
+	}
+	return fault.Trigger{}
+}
 
 const (
 	namePrefix = "failover."
@@ -73,7 +83,7 @@ func (r *Run) Name() string {
 }
 
 var validName = sync.OnceValue(func() *regexp.Regexp {
-	const head, outage = `failover\.\d{1,12}\.\d{1,12}(\.stalls)?`, `_[a-z-]+\.\d{1,4}\.\d{1,15}\.\d{1,12}(\.send|\.sync)?`
+	const head, outage = `failover\.\d{1,12}\.\d{1,12}(\.stalls)?`, `_[a-z0-9-]+\.\d{1,4}\.\d{1,15}\.\d{1,12}(\.send|\.sync)?`
 	return regexp.MustCompile(`^` + head + `(` + outage + `)*$`)
 })
 
@@ -104,15 +114,6 @@ func parse(name string) run.Experiment {
 	return r
 }
 
-// serversOf returns the victims of some takedowns, each once.
-func serversOf(takedowns []fault.Takedown) (names []string) {
-	for _, t := range takedowns {
-		names = append(names, t.Victim)
-	}
-	slices.Sort(names)
-	return slices.Compact(names)
-}
-
 // Conditions implements [run.Experiment].
 func (r *Run) Conditions() run.Conditions {
 	full := *r
@@ -135,31 +136,30 @@ func (*Run) Aim() run.Aim { return run.Aim{Complexity: 1} }
 // Arm implements [run.Experiment].
 func (r *Run) Arm(stage run.Stage) (armed run.Armed, err error) {
 	if stage.Phase == run.WorkPhase {
-		armed.Faults, err = r.faults(stage.Cluster().Takedowns)
+		armed.Faults, err = r.faults(takedownsIn(stage.Cluster().Allowed, ways))
 	}
 	return armed, err
 }
 
 // faults returns the faults of the run in a system that allows these takedowns.
-func (r *Run) faults(allowed []fault.Takedown) (faults []fault.Fault, err error) {
+func (r *Run) faults(allowed []Takedown) (faults []fault.Fault, err error) {
 	servers := serversOf(allowed)
 	for n, s := range r.Outages {
-		i := slices.IndexFunc(allowed, func(t fault.Takedown) bool {
-			return s.Victim < len(servers) && t.Victim == servers[s.Victim] && t.Name == s.Takedown
-		})
+		i := -1
+		if s.Victim < len(servers) {
+			i = indexOf(allowed, s.Takedown, servers[s.Victim])
+		}
 		if i < 0 {
 			return nil, fmt.Errorf("faultline: the run %s needs the fault %q on the server with the index %d, and the test's rules allow no such fault any more; "+
 				"replay the schedule.json of its artifact", r.Name(), s.Takedown, s.Victim)
 		}
-		f := allowed[i].Fault
-		f.ID, f.At, f.For = s.faultID(n), s.At, s.For
-		switch s.Trigger {
-		case afterSend:
-			f.When = fault.Trigger{Op: "send", After: true, Node: allowed[i].Victim}
-		case beforeSync:
-			f.When = fault.Trigger{Op: "sync", Node: allowed[i].Victim}
+		for k, f := range allowed[i].Faults {
+			f.ID, f.At, f.For, f.When = s.faultID(n), s.At, min(f.For, s.For), s.Trigger.on(servers[s.Victim])
+			if k > 0 {
+				f.ID += "/" + string(f.Kind)
+			}
+			faults = append(faults, f)
 		}
-		faults = append(faults, f)
 	}
 	return faults, nil
 }

@@ -24,7 +24,7 @@ const name = "failovers"
 // fits reports whether a system has two or more servers, and rules that take one away. That takes time to find out, so
 // only the first seeds are asked.
 func fits(index int, s *run.System) bool {
-	return index < search.LeastSeeds && len(s.Cluster().Takedowns) > 0
+	return index < search.LeastSeeds && len(takedownsIn(s.Cluster().Allowed, ways)) > 0
 }
 
 const (
@@ -138,7 +138,7 @@ func (s *strategy) Learn(o *search.Outcome) {
 // learnBase takes a run without faults. If it has failed, the batch begins again with the next seed.
 func (s *strategy) learnBase(seen *Observation, hasFailed bool) {
 	s.coverage.addBase(seen, hasFailed)
-	if hasFailed || seen == nil || len(seen.Cluster.Takedowns) == 0 {
+	if hasFailed || seen == nil || len(seen.Takedowns) == 0 {
 		s.seed, s.useless = s.seed+1, s.useless+1
 		return
 	}

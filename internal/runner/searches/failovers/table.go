@@ -11,9 +11,10 @@ import (
 
 // Table makes the cases for one seed.
 type Table struct {
-	system  run.Cluster
-	servers []string
-	moments []OperationTime
+	cluster   run.Cluster
+	takedowns []Takedown
+	servers   []string
+	moments   []OperationTime
 	// takeovers has the takeover that its probe has shown, for each of the servers. It is 0 if there was none.
 	takeovers []time.Duration
 	isStalled []bool // the others have not replaced that server
@@ -21,16 +22,16 @@ type Table struct {
 
 // NewTable returns the table for the seed of a run without faults.
 func NewTable(base *Observation) *Table {
-	t := &Table{system: *base.Cluster, servers: serversOf(base.Cluster.Takedowns), moments: base.Moments}
+	t := &Table{cluster: *base.Cluster, takedowns: base.Takedowns, servers: serversOf(base.Takedowns), moments: base.Moments}
 	t.takeovers, t.isStalled = make([]time.Duration, len(t.servers)), make([]bool, len(t.servers))
 	if len(t.moments) == 0 {
-		at := t.system.Ready + t.phase()/4
+		at := t.cluster.Ready + t.phase()/4
 		t.moments = []OperationTime{{IdleAt: at, Call: at, Return: at}}
 	}
 	return t
 }
 
-func (t *Table) phase() time.Duration { return t.system.Quiet - t.system.Ready }
+func (t *Table) phase() time.Duration { return t.cluster.Quiet - t.cluster.Ready }
 
 // Probes returns one case for each server, which keeps that server away for as long as it may. The probes show the lengths
 // for the other cases.
@@ -46,13 +47,13 @@ func (t *Table) Probes() (cases []Case) {
 }
 
 // untilQuiet returns the longest case of a takedown.
-func (t *Table) untilQuiet(d fault.Takedown) Case {
+func (t *Table) untilQuiet(d Takedown) Case {
 	s := t.outage(d, WhileIdle, 0)
-	s.For = fit(d, t.system.Quiet-s.At)
+	s.For = fit(d, t.cluster.Quiet-s.At)
 	return Case{Situation: t.situation(d, WhileIdle, UntilQuiet, Heal), Victim: d.Victim, Run: t.run(s)}
 }
 
-func (t *Table) situation(d fault.Takedown, moment Moment, length Length, followUp FollowUp) Situation {
+func (t *Table) situation(d Takedown, moment Moment, length Length, followUp FollowUp) Situation {
 	rank := slices.Index(t.victims(), slices.Index(t.servers, d.Victim))
 	return Situation{Rank: rank, Takedown: d.Name, Moment: moment, Length: length, FollowUp: followUp}
 }
@@ -64,15 +65,15 @@ func (t *Table) LearnProbe(c Case, o *Observation) {
 }
 
 // silentFirst sorts the takedowns that silence their victim first, because a victim that still serves hides the takeover.
-func silentFirst(list []fault.Takedown) []fault.Takedown {
+func silentFirst(list []Takedown) []Takedown {
 	// A pause is best, because it leaves the others to their timeouts. A kill resets their connections.
-	rank := func(d fault.Takedown) int {
+	rank := func(d Takedown) int {
 		if d.IsLong {
 			return -2
 		}
-		return slices.Index([]fault.Kind{fault.PowerLoss, fault.Kill, fault.Pause}, d.Fault.Kind)
+		return slices.Index([]fault.Kind{fault.PowerLoss, fault.Kill, fault.Pause}, d.kind())
 	}
-	slices.SortStableFunc(list, func(a, b fault.Takedown) int { return cmp.Compare(rank(b), rank(a)) })
+	slices.SortStableFunc(list, func(a, b Takedown) int { return cmp.Compare(rank(b), rank(a)) })
 	return list
 }
 
@@ -93,8 +94,8 @@ func (t *Table) victims() []int {
 }
 
 // takedownsOf returns what may happen to a server.
-func (t *Table) takedownsOf(victim int) []fault.Takedown {
-	return slices.DeleteFunc(slices.Clone(t.system.Takedowns), func(d fault.Takedown) bool { return d.Victim != t.servers[victim] })
+func (t *Table) takedownsOf(victim int) []Takedown {
+	return slices.DeleteFunc(slices.Clone(t.takedowns), func(d Takedown) bool { return d.Victim != t.servers[victim] })
 }
 
 // Cases returns all cases, once the probes have run. A budget may not afford all of them, so each part of a
@@ -113,7 +114,7 @@ func (t *Table) Cases() []Case {
 }
 
 // casesOf returns the cases of one takedown. offset makes different takedowns begin with different choices.
-func (t *Table) casesOf(d fault.Takedown, offset int) []Case {
+func (t *Table) casesOf(d Takedown, offset int) []Case {
 	if d.IsLong {
 		return t.longCases(d, offset)
 	}
@@ -137,12 +138,12 @@ func (t *Table) casesOf(d fault.Takedown, offset int) []Case {
 }
 
 // longCases returns the cases whose run grows to fit an outage of minutes.
-func (t *Table) longCases(d fault.Takedown, offset int) (cases []Case) {
-	if !t.system.CanResize {
+func (t *Table) longCases(d Takedown, offset int) (cases []Case) {
+	if !t.cluster.CanResize {
 		return nil
 	}
 	operations := 1
-	if t.system.HasListedOperations { // each of them leaves another state behind
+	if t.cluster.HasListedOperations { // each of them leaves another state behind
 		operations = len(t.moments)
 	}
 	for _, followUp := range []FollowUp{Heal, FurtherFailovers} {
@@ -158,7 +159,7 @@ func (t *Table) longCases(d fault.Takedown, offset int) (cases []Case) {
 func (t *Table) Reorderings() (cases []Case) {
 	victim := t.victims()[0]
 	for _, d := range t.takedownsOf(victim) {
-		if d.Fault.Kind != fault.Pause || d.IsLong {
+		if d.kind() != fault.Pause || d.IsLong {
 			continue
 		}
 		for _, length := range t.lengths(d) {
@@ -180,8 +181,8 @@ type length struct {
 }
 
 // lengths returns how long a takedown lasts in its cases.
-func (t *Table) lengths(d fault.Takedown) (list []length) {
-	room := t.system.Quiet - t.moments[len(t.moments)-1].Return
+func (t *Table) lengths(d Takedown) (list []length) {
+	room := t.cluster.Quiet - t.moments[len(t.moments)-1].Return
 	takeover := t.takeoverOf(slices.Index(t.servers, d.Victim))
 	if takeover == 0 {
 		for lasts := max(room/32, time.Millisecond); lasts <= room/2; lasts *= 2 {
@@ -199,7 +200,7 @@ func (t *Table) lengths(d fault.Takedown) (list []length) {
 func (t *Table) takeoverOf(victim int) time.Duration { return t.takeovers[victim] * 5 / 4 }
 
 // fit returns the length closest to lasts that the rules allow, in whole milliseconds.
-func fit(d fault.Takedown, lasts time.Duration) time.Duration {
+func fit(d Takedown, lasts time.Duration) time.Duration {
 	if d.For.Max > 0 {
 		lasts = min(max(lasts, d.For.Min), d.For.Max)
 	}
@@ -207,7 +208,7 @@ func fit(d fault.Takedown, lasts time.Duration) time.Duration {
 }
 
 // outage returns a fault without a length. operation selects one of the operations that the run without faults has shown.
-func (t *Table) outage(d fault.Takedown, moment Moment, operation int) Outage {
+func (t *Table) outage(d Takedown, moment Moment, operation int) Outage {
 	s := Outage{Takedown: d.Name, Victim: slices.Index(t.servers, d.Victim)}
 	switch op := t.moments[operation%len(t.moments)]; moment {
 	case WhileIdle:
@@ -224,10 +225,10 @@ func (t *Table) outage(d fault.Takedown, moment Moment, operation int) Outage {
 }
 
 // appendCase adds the case of a situation, unless its follow-up is not allowed or does not fit into the run.
-func (t *Table) appendCase(cases []Case, d fault.Takedown, situation Situation, operation int, lasts time.Duration) []Case {
+func (t *Table) appendCase(cases []Case, d Takedown, situation Situation, operation int, lasts time.Duration) []Case {
 	first := t.outage(d, situation.Moment, operation)
 	first.For = fit(d, lasts)
-	limit := t.system.Quiet
+	limit := t.cluster.Quiet
 	if d.IsLong {
 		limit += first.For
 	}
@@ -237,7 +238,7 @@ func (t *Table) appendCase(cases []Case, d fault.Takedown, situation Situation, 
 	}
 	r := t.run(append([]Outage{first}, later...)...)
 	if d.IsLong {
-		r.Phase = (limit - t.system.Ready).Truncate(time.Millisecond)
+		r.Phase = (limit - t.cluster.Ready).Truncate(time.Millisecond)
 	}
 	for _, earlier := range cases {
 		if earlier.Situation == situation {
@@ -256,7 +257,7 @@ func (t *Table) run(outages ...Outage) Run {
 		end = max(end, s.At+s.For)
 	}
 	gap := max(slices.Max(t.takeovers), t.phase()/warmUpDivisor)
-	if phase := (end + gap - t.system.Ready).Truncate(time.Millisecond); t.system.CanResize && phase < t.phase() {
+	if phase := (end + gap - t.cluster.Ready).Truncate(time.Millisecond); t.cluster.CanResize && phase < t.phase() {
 		r.Phase = phase
 	}
 	return r

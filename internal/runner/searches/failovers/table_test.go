@@ -15,19 +15,19 @@ const ms = time.Millisecond
 
 // cluster returns three servers that may be cut off or paused, with a limit on the length of a pause.
 func cluster(longestPause time.Duration) run.Cluster {
-	s := run.Cluster{Ready: time.Second, Quiet: 21 * time.Second, CanResize: true}
-	for _, name := range []string{"n1", "n2", "n3"} {
-		s.Takedowns = append(s.Takedowns,
-			fault.Takedown{Name: "cut", Victim: name, Fault: fault.Fault{Kind: fault.Isolate}},
-			fault.Takedown{Name: "pause", Victim: name, Fault: fault.Fault{Kind: fault.Pause}, For: fault.Span{Max: longestPause}},
-		)
+	servers := []string{"n1", "n2", "n3"}
+	allow := func(kind fault.Kind, longest time.Duration) fault.Allowance {
+		rule := fault.Rule{Kind: kind, For: fault.Span{Max: time.Second}}
+		return fault.Allowance{Rule: rule, Servers: servers, Victims: servers, PicksOne: true, For: fault.Span{Max: longest}}
 	}
-	return s
+	allowed := []fault.Allowance{allow(fault.Isolate, 0), allow(fault.Pause, longestPause)}
+	return run.Cluster{Allowed: allowed, Ready: time.Second, Quiet: 21 * time.Second, CanResize: true}
 }
 
 // probedTable returns a table whose probes have shown these takeovers.
 func probedTable(system run.Cluster, takeovers ...time.Duration) *Table {
-	t := NewTable(&Observation{Cluster: &system, Moments: []OperationTime{{2990 * ms, 3000 * ms, 3010 * ms}}})
+	moments := []OperationTime{{2990 * ms, 3000 * ms, 3010 * ms}}
+	t := NewTable(&Observation{Cluster: &system, Takedowns: takedownsIn(system.Allowed, ways), Moments: moments})
 	for i, probe := range t.Probes() {
 		t.LearnProbe(probe, &Observation{Fired: true, Takeover: takeovers[i]})
 	}

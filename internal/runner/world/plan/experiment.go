@@ -57,10 +57,10 @@ func (p *Plan) cluster() run.Cluster {
 	}
 	switch {
 	case c.Quiet-c.Ready < time.Millisecond: // the shortest outage
-	case p.Takedowns != nil:
-		c.Takedowns = p.Takedowns()
+	case p.Allowances != nil:
+		c.Allowed = p.Allowances()
 	default:
-		c.Takedowns = p.injector.Takedowns(p.rules)
+		c.Allowed = p.injector.Allowances(p.rules)
 	}
 	return c
 }

@@ -54,8 +54,8 @@ type Source struct {
 type Plan struct {
 	// SparedAtStart has kinds of faults that the search does not try while the system starts.
 	SparedAtStart []fault.Kind
-	// Takedowns, unless it is nil, says how a search may take servers away. Otherwise the rules say that.
-	Takedowns func() []fault.Takedown
+	// Allowances, unless it is nil, says how a search may take servers away. Otherwise the rules say that.
+	Allowances func() []fault.Allowance
 	// HasListedOperations is [run.Cluster.HasListedOperations].
 	HasListedOperations bool
 	// Writes becomes [run.Cluster.Writes].

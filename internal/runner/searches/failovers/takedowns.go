@@ -1,0 +1,183 @@
+package failovers
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/hmdsefi/faultline/fault"
+)
+
+// ways has a row for each way to take a server away. A row applies only if the test has a rule for its kind of fault.
+// The names are a part of the names of runs, so they never change.
+var ways = []way{
+	{name: "cut", kind: fault.Isolate},
+	{name: "cut", kind: fault.Partition},
+	{name: "one-way", kind: fault.OneWay},
+	{name: "bridge", kind: fault.Bridge},
+	{name: "kill", kind: fault.Kill},
+	{name: "power-loss", kind: fault.PowerLoss},
+	{name: "pause", kind: fault.Pause, eachProfile: true},
+}
+
+// way says how the search makes a fault from a rule. By default the fault has the rule's first profile, and its largest
+// amount, rate and count.
+type way struct {
+	name string
+	kind fault.Kind
+
+	eachProfile bool   // each profile of the rule gets a takedown, which is named after it
+	isBackward  bool   // the fault has the rule's lowest amount, which must be negative
+	during      string // the fault comes on top of the takedown with that name, which the rules must allow too
+}
+
+// Takedown is one way to take one server away from the other servers.
+type Takedown struct {
+	// Name says what happens, such as "cut", "kill" or "pause-stop-clock". It is unique for one victim.
+	Name   string
+	Victim string
+	// Faults begin together, and the first takes the victim away. They lack only their IDs and their start. The For of
+	// each is the longest that it may last.
+	Faults []fault.Fault
+	// For and IsLong are those of the first fault's [fault.Allowance].
+	For    fault.Span
+	IsLong bool
+}
+
+func (t Takedown) kind() fault.Kind { return t.Faults[0].Kind }
+
+// takedownsIn returns what some rows make of what the rules allow, in the order of the rules and then of the servers.
+// Combined takedowns come last.
+func takedownsIn(allowed []fault.Allowance, rows []way) (list []Takedown) {
+	each := func(isCombined bool, add func(way, Takedown)) {
+		for _, a := range allowed {
+			for _, w := range rows {
+				if w.kind != a.Rule.Kind || (w.during != "") != isCombined {
+					continue
+				}
+				for _, t := range w.takedowns(a) {
+					add(w, t)
+				}
+			}
+		}
+	}
+	each(false, func(_ way, t Takedown) { list = withTakedown(list, t) })
+	each(true, func(w way, t Takedown) {
+		if i := indexOf(list, w.during, t.Victim); i >= 0 {
+			t.Faults, t.For = slices.Concat(list[i].Faults, t.Faults), list[i].For
+			list = withTakedown(list, t)
+		}
+	})
+	return list
+}
+
+// takedowns returns what a row makes of one rule.
+func (w way) takedowns(a fault.Allowance) (list []Takedown) {
+	profiles := a.Rule.Profiles
+	if len(profiles) == 0 {
+		profiles = []string{""}
+	}
+	if !w.eachProfile {
+		profiles = profiles[:1]
+	}
+	for _, victim := range a.Victims {
+		for _, profile := range profiles {
+			if f, ok := w.fault(a, victim, profile); ok {
+				list = append(list, Takedown{Name: w.nameOf(a, profile), Victim: victim, Faults: []fault.Fault{f}, For: a.For, IsLong: a.IsLong})
+			}
+		}
+	}
+	return list
+}
+
+// fault returns the fault of a row for one victim. ok is false if the rule allows none.
+func (w way) fault(a fault.Allowance, victim, profile string) (f fault.Fault, ok bool) {
+	r := &a.Rule
+	f = fault.Fault{
+		Kind:    r.Kind,
+		Target:  fault.Target{Nodes: []string{victim}},
+		Peers:   r.Peers,
+		Profile: profile,
+		Amount:  r.Amount.Max,
+		Rate:    r.Rate.Max,
+		Count:   r.Count.Max,
+		File:    r.File,
+		Message: r.Message,
+		Grace:   r.Grace,
+	}
+	if r.For.Max > 0 {
+		f.For = cmp.Or(a.For.Max, math.MaxInt64)
+	}
+	switch {
+	case r.Kind == fault.Bridge:
+		return bridge(a.Servers, victim, f.For)
+	case w.isBackward:
+		f.Amount = r.Amount.Min
+		return f, a.PicksOne && f.Amount < 0
+	}
+	return f, a.PicksOne
+}
+
+// bridge returns a partition in which only the server before the victim reaches both sides. A fault of the kind
+// [fault.Bridge] would draw those sides.
+func bridge(servers []string, victim string, longest time.Duration) (_ fault.Fault, ok bool) {
+	i := slices.Index(servers, victim)
+	sides := slices.Concat(servers[i:], servers[:i])[:len(servers)-1]
+	half := len(sides) / 2
+	return fault.Fault{Kind: fault.Partition, Target: fault.Target{Nodes: sides[:half]}, Peers: sides[half:], For: longest}, half > 0
+}
+
+// nameOf returns the name of a takedown. A profile can be the name of a version, so its other characters are escaped.
+func (w way) nameOf(a fault.Allowance, profile string) string {
+	name := w.name
+	if a.IsLong {
+		name = "long-" + name
+	}
+	if !w.eachProfile || profile == "" {
+		return name
+	}
+	name += "-"
+	for _, c := range []byte(profile) {
+		if 'a' <= c && c <= 'z' || '0' <= c && c <= '9' || c == '-' {
+			name += string(c)
+		} else {
+			name += fmt.Sprintf("x%02x", c)
+		}
+	}
+	return name
+}
+
+func indexOf(list []Takedown, name, victim string) int {
+	return slices.IndexFunc(list, func(t Takedown) bool { return t.Name == name && t.Victim == victim })
+}
+
+// withTakedown adds a takedown to a list. Of two with one name, the list keeps the preferred one.
+func withTakedown(list []Takedown, t Takedown) []Takedown {
+	switch i := indexOf(list, t.Name, t.Victim); {
+	case i < 0:
+		return append(list, t)
+	case t.isPreferredTo(list[i]):
+		list[i] = t
+	}
+	return list
+}
+
+// isPreferredTo prefers a cut that leaves the victim its clients and takes all of its peers, and then the longer fault.
+func (t Takedown) isPreferredTo(other Takedown) bool {
+	isAmongServers := func(f fault.Fault) bool { return slices.Contains(f.Peers, "@servers") && f.Count == 0 }
+	if mine, theirs := isAmongServers(t.Faults[0]), isAmongServers(other.Faults[0]); mine != theirs {
+		return mine
+	}
+	return t.Faults[0].For > other.Faults[0].For
+}
+
+// serversOf returns the victims of some takedowns, each once.
+func serversOf(takedowns []Takedown) (names []string) {
+	for _, t := range takedowns {
+		names = append(names, t.Victim)
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
