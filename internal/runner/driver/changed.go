@@ -64,7 +64,7 @@ func (s *Sweep) replayedFailure(j job) *fault.Schedule {
 func (s *Sweep) sayNoProof(t *testing.T) {
 	t.Helper()
 	advice := "use faultline recheck"
-	if s.policy.NoRecheck != "" {
+	if s.policy.Recheck.Obstacle != "" {
 		advice = "run the whole test"
 	}
 	s.say(t, "this run passes, which proves no fix, because an edit can change the run; "+advice)

@@ -18,7 +18,7 @@ import (
 )
 
 // findings collects the failures that have a diagnosis, and groups them by their causes. Only after the search is it
-// known which failure of a group has the mildest trigger, see [Policy.Postpones].
+// known which failure of a group has the mildest trigger, see [TellAfterSearch].
 type findings struct {
 	*State
 	runner    *runner

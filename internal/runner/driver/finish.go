@@ -20,7 +20,7 @@ func (s *Sweep) goesOnAfter(a *attempt) bool {
 	}
 	allAreWrong := a.run.SetupErr != nil && (a.job.isSystematic || a.run.IsFinal)
 	isFinding := a.run.IsRepeatable() || failure.IsTooBusy(a.run.Failure) || a.passed() // A pin passes, and fails by a run near it.
-	return s.Options.KeepGoing && !allAreWrong || s.policy.GoesOnAfterFindings && isFinding
+	return s.Options.KeepGoing && !allAreWrong || s.policy.Failures == TellAndGoOn && isFinding
 }
 
 // isTold reports whether the sweep has reported the failure of a run already.
@@ -59,7 +59,7 @@ func (c *State) isUsersOwn(j job) bool { return j.pinned || !c.Env.OwnSeeds() ||
 
 // isPostponed reports whether the failure of a run is told after the search, unless it is accepted.
 func (c *State) isPostponed(a *attempt) bool {
-	return c.policy.Postpones && c.Options.KeepGoing && a.run != nil && a.run.IsRepeatable() && !c.isUsersOwn(a.job)
+	return c.policy.Failures == TellAfterSearch && c.Options.KeepGoing && a.run != nil && a.run.IsRepeatable() && !c.isUsersOwn(a.job)
 }
 
 // postpone counts such a run, unless an entry may yet come to cover it.
@@ -89,7 +89,7 @@ func (s *Sweep) finish(t *testing.T, a *attempt) {
 		s.gaveUp = true
 		return
 	}
-	if s.policy.Postpones && x.TimeoutReason != "" && !s.deadline.IsZero() && time.Now().After(s.deadline) {
+	if s.policy.Failures == TellAfterSearch && x.TimeoutReason != "" && !s.deadline.IsZero() && time.Now().After(s.deadline) {
 		s.late = true // that is no finding
 		t.Fatalf("faultline: the search is unfinished: %s; raise go test -timeout\nreplay:   %s",
 			x.TimeoutReason, s.replayCommand(j))
@@ -109,7 +109,7 @@ func (s *Sweep) finish(t *testing.T, a *attempt) {
 	s.compareHosts(t, j, x)
 	switch {
 	case !a.disputed():
-	case a.verdict.CalledError && s.policy.GoesOnAfterFindings && s.T.Failed(): // only the worker could detect that call
+	case a.verdict.CalledError && s.policy.Failures == TellAndGoOn && s.T.Failed(): // only the worker could detect that call
 		s.runner.noteErrorCall(x)
 	default:
 		s.runner.disagree(t, r, x, a.verdict)

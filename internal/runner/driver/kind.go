@@ -15,12 +15,12 @@ import (
 // Kind is what differs between the kinds of test. Package system has the kind of faultline.Run, package ordinary the
 // kind of ordinary tests, and the module scenario has a third.
 type Kind interface {
-	// Prepare comes first. It may adapt the options of the sweep, and it may keep the sweep for the other methods.
+	// Prepare comes first. It may adapt the options and the explainer of the sweep, and it may keep the sweep for the other methods.
 	Prepare(*Sweep) (Policy, error)
 	// Plan says which runs to make.
 	Plan(search.Settings) *Search
 	// Near returns the runs that a recorded failure may have become after an edit.
-	Near(pins.Recorded) []pins.Nearby
+	Near(pins.Recorded) pins.Neighbors
 	// Diagnoser finds the cause and the location of a failure.
 	accept.Diagnoser
 	// Explain returns the report of a failure. full is its run with a full trace.
@@ -29,44 +29,59 @@ type Kind interface {
 	Summarize(Ending)
 }
 
-// Policy says how the driver spends the runs of a test. The zero value runs the seeds, and tells each failure at once.
+// Policy says how the driver spends the runs of a test. The zero value runs the seeds up to the first failure.
 type Policy struct {
-	Enumerates     bool // the test gets systematic runs beside its seeds
-	OnlyEnumerates bool // FAULTLINE_SEED stands for those runs, and not for a seed
-	FillsBudget    bool // only the budget ends the default seeds, however many they are
+	Runs           Selection
+	Searches       search.List // read the names of the test's systematic runs
+	Failures       Telling
 	IsFurtherSweep bool // the test has had a sweep before
 
-	Searches search.List // can name runs of the test
-
-	Shares          int       // how many tests share the processors; 0 means 1
-	NeedsOneProcess bool      // workers would judge runs differently
-	References      run.Cache // is shared with the workers; may be nil
+	Shares     int       // how many tests share the processors; 0 means 1
+	References run.Cache // is shared with the workers; may be nil
 
 	Accepted *accept.Ledger // may be nil
-	// IsKnown reports whether the test tolerates that two runs differ. It may be nil.
+	// IsKnown reports whether the test tolerates that two runs differ. It is nil if no failure is known. Otherwise the
+	// test gets no workers, because they would not know those failures.
 	IsKnown func(*run.Result) bool
 	// GivesUpSlowSeeds ends the sweep without a failure if a watchdog stops a seed.
 	GivesUpSlowSeeds bool
-	// GoesOnAfterFindings lets the search go on after a failure that replays can repeat, even without Options.KeepGoing.
-	GoesOnAfterFindings bool
-	// Postpones diagnoses each failed run at once, and tells the findings after the search. Then the mildest run of each
-	// is known.
-	Postpones bool
-	// HasShortSchedules says that a failure needs few runs to shrink. So shrinking is patient, and starts no workers.
-	HasShortSchedules bool
-	// HasExactNeighbors says that [Kind.Near] lists the other timings of a failure. So faultline recheck tries similar
-	// schedules only if the recorded schedule no longer applies.
-	HasExactNeighbors bool
+
+	Recheck Recheck
+}
+
+// Selection says which runs a test gets beside its pins.
+type Selection uint8
+
+// The selections.
+const (
+	OnlySeeds        Selection = iota
+	SeedsAndSearches           // also the systematic runs
+	OnlySearches               // FAULTLINE_SEED stands for those runs, and not for a seed
+)
+
+// Telling says when a failure is told, and what follows it. With Options.KeepGoing the search always goes on.
+type Telling uint8
+
+// The ways to tell a failure.
+const (
+	// TellAndStop ends the search at the first failure.
+	TellAndStop Telling = iota
+	// TellAndGoOn goes on after a failure that replays can repeat.
+	TellAndGoOn
+	// TellAfterSearch diagnoses each failed run at once, and tells the findings after the search. Then the mildest run of
+	// each is known.
+	TellAfterSearch
+)
+
+// Recheck is what faultline recheck must know of a test. Each field may be zero.
+type Recheck struct {
+	// Obstacle says why it can prove no fix.
+	Obstacle string
 	// Means names what the test has today to show a cause, beside its operations, nodes, checks and faults. A finding is
-	// not fixed if the test has lost any of that. It may be nil.
+	// not fixed if the test has lost any of that.
 	Means func(finding.Cause) []string
-	// OwnFaults says how the kind has treated faults in a run. It may be nil.
+	// OwnFaults says how the kind has treated faults in a run.
 	OwnFaults func(*run.Result) OwnFaults
-	// KnownFailures returns the systematic runs that are known to fail. A sweep makes them even if it makes no other such run.
-	// It may be nil.
-	KnownFailures func() []*search.Run
-	// NoRecheck says why faultline recheck can prove no fix. It is empty if it can.
-	NoRecheck string
 }
 
 // Search is a plan, with what the driver needs to carry it out in real time.
@@ -74,6 +89,10 @@ type Search struct {
 	Plan     *search.Plan
 	Watchdog *Watchdog // may be nil
 	Progress Progress  // is shown only with a watchdog
+
+	// KnownFailures returns the systematic runs that are known to fail. A sweep makes them even if it makes no other such run.
+	// It may be nil.
+	KnownFailures func() []*search.Run
 
 	// IsResumed says that after a failure the next sweep goes on with this search, and knows that failure.
 	// So that sweep repeats the run, to see what the failure has hidden.

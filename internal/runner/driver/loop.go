@@ -161,7 +161,7 @@ func (l *loop) runHere(t *testing.T, r *search.Run, a *attempt) {
 // diagnose finds the cause of a failure that is to be told after the search. If that is accepted, the plan learns of the run behind it.
 func (l *loop) diagnose(t *testing.T, r *search.Run, a *attempt) {
 	t.Helper()
-	if !l.policy.Postpones || !a.run.IsRepeatable() || a.job.nearPin {
+	if l.policy.Failures != TellAfterSearch || !a.run.IsRepeatable() || a.job.nearPin {
 		return
 	}
 	glance := l.kind.Glance(a.run)

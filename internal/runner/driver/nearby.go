@@ -21,6 +21,7 @@ type neighbors struct {
 	required []job
 	similar  []job // run for as long as their budget lasts
 	shared   int   // further required runs have passed already, for another schedule
+	areExact bool  // see [pins.Neighbors]
 }
 
 // neighborsOf lists the runs near a job's schedule. wantsSimilar adds schedules with
@@ -30,7 +31,8 @@ func (s *Sweep) neighborsOf(t *testing.T, j job, wantsSimilar bool) (n neighbors
 	recorded := pins.Recorded{Schedule: j.replay, Expect: j.expect, IsPin: j.pinned}
 	recorded.Survey = func() *fault.Survey { return s.surveyFor(t, j, recorded.Phase()) }
 	isListed := map[string]bool{}
-	for _, nearby := range s.kind.Near(recorded) {
+	known := s.kind.Near(recorded)
+	for _, nearby := range known.Runs {
 		near := j.near(nearby)
 		key := near.key()
 		if !isListed[key] && s.passedNearby[key] == nil {
@@ -38,7 +40,7 @@ func (s *Sweep) neighborsOf(t *testing.T, j job, wantsSimilar bool) (n neighbors
 		}
 		isListed[key] = true
 	}
-	n.shared = len(isListed) - len(n.required)
+	n.shared, n.areExact = len(isListed)-len(n.required), known.AreExact
 	if wantsSimilar {
 		n.similar = j.allNear(pins.Similar(j.replay, s.Options.Duration, s.Options.Quiet))
 	}

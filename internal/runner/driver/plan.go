@@ -116,7 +116,7 @@ func (p *planner) listJobs() (jobs, error) {
 		return p.planReplay(e.Replay)
 	case e.Schedule != "":
 		return p.planSchedule(e.Schedule)
-	case p.policy.OnlyEnumerates:
+	case p.policy.Runs == OnlySearches:
 		return jobs{enumerates: true, baseSeed: p.Options.BaseSeed}, nil
 	case e.Run != nil:
 		return jobs{seeds: 1, run: func(int) artifact.Run { return *e.Run }}, nil
@@ -153,7 +153,7 @@ func (p *planner) listJobs() (jobs, error) {
 		return jobs{}, err
 	}
 	pinned = append(pinned, selected...)
-	enumerates := p.policy.Enumerates && first == 0 && e.From == nil
+	enumerates := p.policy.Runs == SeedsAndSearches && first == 0 && e.From == nil
 	if len(pinned) == 0 && !enumerates {
 		p.skipEmpty(count, p.Options.Seeds)
 	}

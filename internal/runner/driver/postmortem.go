@@ -20,7 +20,6 @@ func (c *State) newExplainer() *postmortem.Explainer {
 		Reporter:     &c.Reporter,
 		Env:          c.Env,
 		Budget:       c.Options.ShrinkBudget,
-		IsPatient:    c.policy.HasShortSchedules,
 		Deadline:     c.deadline,
 		Unrestricted: c.Options.Unrestricted,
 	}
@@ -68,7 +67,7 @@ func (r subtestRunner) FreshTrace(of artifact.Run) ([]kernel.Record, error) {
 
 func (r subtestRunner) ShrinkWorkers(x *run.Result, failing *fault.Schedule) (_ shrinker.Workers, stop func()) {
 	count := r.width() - 1
-	if count <= 0 || !r.mayRepeatTest(x) || r.policy.HasShortSchedules {
+	if count <= 0 || !r.mayRepeatTest(x) {
 		return nil, func() {}
 	}
 	workers := &shrinkWorkers{t: r.T, count: count, failing: failing, hash: x.End.Hash, began: time.Now()}

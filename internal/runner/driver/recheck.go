@@ -186,7 +186,7 @@ func (s *Sweep) doubtPasses() {
 // retry makes the runs of a finding and the runs near them, until the finding shows.
 func (s *Sweep) retry(t *testing.T, sus *suspect) {
 	t.Helper()
-	if why := s.policy.NoRecheck; why != "" {
+	if why := s.policy.Recheck.Obstacle; why != "" {
 		sus.doubt = why + ", so search it again: " + s.Test.Command()
 		return
 	}
@@ -208,7 +208,10 @@ func (s *Sweep) retry(t *testing.T, sus *suspect) {
 			continue
 		}
 		// A schedule can apply in full and still miss its bug, because an edit has changed what the program draws.
-		nearby := s.neighborsOf(t, j, hasDrifted || !s.policy.HasExactNeighbors)
+		nearby := s.neighborsOf(t, j, true)
+		if nearby.areExact && !hasDrifted {
+			nearby.similar = nil
+		}
 		_, tries := s.searchNear(t, nearby, func(a *attempt) bool { return s.attribute(t, sus, a) })
 		sus.passes += tries + nearby.shared
 		if tries+nearby.shared == 0 && len(nearby.required)+len(nearby.similar) > 0 {

@@ -52,7 +52,7 @@ func (c *State) newList() recheck.List {
 
 // evidenceOf returns the content of [recheck.EvidenceFile] for the artifact of a failed run, or nil.
 func (c *State) evidenceOf(j report.Job, x *run.Result) []byte {
-	if c.policy.NoRecheck != "" || !x.IsRepeatable() {
+	if c.policy.Recheck.Obstacle != "" || !x.IsRepeatable() {
 		return nil
 	}
 	listed := recheck.Finding{Means: c.meansOfFailure(x)}

@@ -19,10 +19,10 @@ type OwnFaults struct {
 }
 
 func (c *State) ownFaults(x *run.Result) OwnFaults {
-	if c.policy.OwnFaults == nil {
+	if c.policy.Recheck.OwnFaults == nil {
 		return OwnFaults{}
 	}
-	return c.policy.OwnFaults(x)
+	return c.policy.Recheck.OwnFaults(x)
 }
 
 // meansIn returns all means that a run has.
@@ -73,8 +73,8 @@ func (c *State) meansWith(x *run.Result, wantsCheck func(name string) bool, want
 // meansOfCauses returns the means that only the kind of test knows.
 func (c *State) meansOfCauses(causes ...finding.Cause) (means []string) {
 	for _, cause := range causes {
-		if c.policy.Means != nil {
-			means = append(means, c.policy.Means(cause)...)
+		if c.policy.Recheck.Means != nil {
+			means = append(means, c.policy.Recheck.Means(cause)...)
 		}
 	}
 	return means

@@ -65,7 +65,7 @@ func (s *Sweep) fail(t *testing.T, j job, r run.Config, x *run.Result) {
 		s.addRun(j, false, report.TotalsOf(full))
 	}
 	if j.resume != nil {
-		if text, err := s.explainer.Resume(c, j.resume, full, x.Failure); err != nil {
+		if text, err := s.Explainer.Resume(c, j.resume, full, x.Failure); err != nil {
 			t.Error("faultline:", err)
 		} else {
 			t.Log("faultline:", actions.Defuse(text))
@@ -75,7 +75,7 @@ func (s *Sweep) fail(t *testing.T, j job, r run.Config, x *run.Result) {
 	if subtest := s.count(j, x.Failure); subtest != "" {
 		c.NotShrunk = "it is the same failure as in " + subtest
 	}
-	told := s.kind.Explain(s.explainer, c, full, x.Failure)
+	told := s.kind.Explain(s.Explainer, c, full, x.Failure)
 	s.reports++
 	t.Log(actions.Defuse(told.Text))
 	if !told.IsWarning {

@@ -79,7 +79,7 @@ func (c *State) IsTimed() bool { return c.Env.SweepTime > 0 && c.Env.ShrinkDir =
 
 // IsEndless reports whether only a time or a budget ends the seeds.
 func (c *State) IsEndless() bool {
-	return c.IsTimed() && c.Env.Seeds == 0 || c.HasDefaultSeeds && (c.Env.Budget > 0 || c.policy.FillsBudget)
+	return c.IsTimed() && c.Env.Seeds == 0 || c.HasDefaultSeeds && (c.Env.Budget > 0 || c.Options.Seeds == env.MaxSeeds)
 }
 
 // SeedCount returns how many seeds of the list run at most, in all shards together.

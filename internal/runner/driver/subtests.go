@@ -37,7 +37,7 @@ func (l *loop) runAll() {
 		case r.Kind == search.Systematic:
 			hasBegun[r.Search] = true
 			l.runShared(cmp.Or(l.selectedSubtest(r.Search), r.Search.Name), l.concludeSystematic)
-		case (passed || l.sweep.hasRepeats || l.policy.GoesOnAfterFindings) && l.sharesSubtest(r): // after a failure the next seed may well need a subtest
+		case (passed || l.sweep.hasRepeats || l.policy.Failures == TellAndGoOn) && l.sharesSubtest(r): // after a failure the next seed may well need a subtest
 			passed = l.runSeeds()
 		default:
 			passed = l.runAlone(r)
@@ -50,13 +50,13 @@ func (l *loop) runAll() {
 	}
 }
 
-// runKnownFailures makes the runs of [Policy.KnownFailures], if the plan has left them out.
+// runKnownFailures makes the runs of [Search.KnownFailures], if the plan has left them out.
 func (l *loop) runKnownFailures() {
 	l.T.Helper()
-	if l.policy.KnownFailures == nil || l.sweep.jobs.enumerates || !l.sweep.jobs.whole || !l.Env.OwnSeeds() {
+	if l.search.KnownFailures == nil || l.sweep.jobs.enumerates || !l.sweep.jobs.whole || !l.Env.OwnSeeds() {
 		return
 	}
-	for _, r := range l.policy.KnownFailures() {
+	for _, r := range l.search.KnownFailures() {
 		if l.isOver || !l.sweep.CanRepeat() {
 			return
 		}

@@ -27,8 +27,8 @@ import (
 // Sweep is one call of Run: all seeds and pinned failures of a test.
 type Sweep struct {
 	*State
+	Explainer *postmortem.Explainer
 	runner    *runner
-	explainer *postmortem.Explainer
 	findings  *findings
 
 	jobs      jobs
@@ -77,7 +77,7 @@ func New(t *testing.T, kind Kind, opt Options, set *env.Settings) (*Sweep, error
 	default:
 		c.Options.Seeds, c.HasDefaultSeeds = DefaultSeeds, true
 	}
-	s := &Sweep{State: c, runner: &runner{State: c}, passedNearby: passedRuns{}}
+	s := &Sweep{State: c, Explainer: c.newExplainer(), runner: &runner{State: c}, passedNearby: passedRuns{}}
 	var err error
 	if c.policy, err = kind.Prepare(s); err != nil {
 		return nil, err
@@ -94,8 +94,7 @@ func New(t *testing.T, kind Kind, opt Options, set *env.Settings) (*Sweep, error
 	if err := c.chooseFindings(); err != nil {
 		return nil, fmt.Errorf("faultline: --finding: %w", err)
 	}
-	s.explainer = c.newExplainer()
-	s.findings = &findings{State: c, runner: s.runner, explainer: s.explainer}
+	s.findings = &findings{State: c, runner: s.runner, explainer: s.Explainer}
 	s.jobs, err = newPlanner(c).plan()
 	return s, err
 }

@@ -76,7 +76,7 @@ func (p *pace) perRun() time.Duration { return max(p.took/time.Duration(max(p.ru
 
 // width returns how many processes may run simulations at the same time.
 func (c *State) width() int {
-	if c.policy.NeedsOneProcess {
+	if c.policy.IsKnown != nil {
 		return 1
 	}
 	return cmp.Or(c.Env.Parallel, max(c.processors/max(c.policy.Shares, 1), 1))

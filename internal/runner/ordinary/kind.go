@@ -77,18 +77,24 @@ func (k *Kind) Prepare(s *driver.Sweep) (driver.Policy, error) {
 	k.sweep, k.findings = s, nil
 	s.Options.Execute = k.Known.Filter(k.watching(s.Options.Execute))
 	s.Options.Seeds = int(min(int64(s.Options.Seeds)*int64(max(k.Rounds, 1)), env.MaxSeeds))
+	if s.HasDefaultSeeds { // only the budget ends them
+		s.Options.Seeds = env.MaxSeeds
+	}
 	s.Test.Via = k.Via
-	named := s.Env.Run
 	policy := driver.Policy{
-		Enumerates:       s.HasDefaultSeeds || k.bound() >= 0,
-		OnlyEnumerates:   named != nil && named.Seed == search.EnumerationSeed && named.Guided() == "",
-		FillsBudget:      true,
 		IsFurtherSweep:   k.Again,
 		Shares:           k.Shares,
-		NeedsOneProcess:  !k.Known.Empty(), // workers would not know which failures are known
-		IsKnown:          k.Known.Covers,
 		GivesUpSlowSeeds: k.Large,
-		NoRecheck:        "an edit changes the schedules of an ordinary test",
+		Recheck:          driver.Recheck{Obstacle: "an edit changes the schedules of an ordinary test"},
+	}
+	switch named := s.Env.Run; {
+	case named != nil && named.Seed == search.EnumerationSeed && named.Guided() == "":
+		policy.Runs = driver.OnlySearches
+	case s.HasDefaultSeeds || k.bound() >= 0:
+		policy.Runs = driver.SeedsAndSearches
+	}
+	if !k.Known.Empty() {
+		policy.IsKnown = k.Known.Covers
 	}
 	return policy, nil
 }
@@ -139,7 +145,7 @@ func (k *Kind) Plan(settings search.Settings) *driver.Search {
 }
 
 // Near implements [driver.Kind].
-func (*Kind) Near(r pins.Recorded) []pins.Nearby { return r.AtNearbyCalls() }
+func (*Kind) Near(r pins.Recorded) pins.Neighbors { return pins.Neighbors{Runs: r.AtNearbyCalls()} }
 
 // Glance implements [driver.Kind]. Only shrinking shows the class of a failure, so [Kind.Explain] makes the findings.
 func (*Kind) Glance(*run.Result) *report.Diagnosis { return nil }

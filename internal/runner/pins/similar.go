@@ -23,6 +23,13 @@ type Nearby struct {
 	How        string         // says how the run differs from the pin
 }
 
+// Neighbors are the runs that a kind of test knows near a schedule.
+type Neighbors struct {
+	Runs []Nearby
+	// AreExact says that the runs have all other timings of the failure, so [Similar] would add nothing.
+	AreExact bool
+}
+
 // maxPinSearch is how many schedules similar to a pin are tried.
 const maxPinSearch = 48
 

@@ -36,9 +36,11 @@ func (ex *Explainer) shrinkFailure(c Case, x *run.Result, f *kernel.Failure, fro
 		from.Unrestricted, from.Budget, from.Deadline = ex.Unrestricted, ex.Budget, ex.Deadline
 		from.IsPatient = ex.IsPatient
 		from = from.For(x, f)
-		workers, stop := c.Runner.ShrinkWorkers(x, from.Schedule)
-		defer stop()
-		from.Workers = workers
+		if !ex.IsPatient { // patience is for short schedules, which need too few runs for workers
+			workers, stop := c.Runner.ShrinkWorkers(x, from.Schedule)
+			defer stop()
+			from.Workers = workers
+		}
 		search := shrinker.New(from)
 		if small, note = search.Shrink(); small != nil {
 			small.Why = search.Explain(small)

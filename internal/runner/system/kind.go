@@ -29,11 +29,12 @@ func (k *Kind) Prepare(s *driver.Sweep) (_ driver.Policy, err error) {
 	hasBudget := s.Env.OwnSeeds() && (s.HasDefaultSeeds || s.IsEndless())
 	mustStop := s.Env.KeepGoing != nil && !*s.Env.KeepGoing
 	k.HasOverview = hasBudget && !mustStop
-	policy := driver.Policy{
-		Enumerates:          wantsSearches || s.Env.OnlySites(),
-		Searches:            searches.OfRun,
-		Accepted:            k.accepted,
-		GoesOnAfterFindings: k.HasOverview,
+	policy := driver.Policy{Searches: searches.OfRun, Accepted: k.accepted}
+	if wantsSearches || s.Env.OnlySites() {
+		policy.Runs = driver.SeedsAndSearches
+	}
+	if k.HasOverview {
+		policy.Failures = driver.TellAndGoOn
 	}
 	return policy, err
 }
@@ -47,8 +48,8 @@ func (*Kind) Plan(settings search.Settings) *driver.Search {
 }
 
 // Near implements [driver.Kind].
-func (*Kind) Near(r pins.Recorded) []pins.Nearby {
-	return append(r.AtNearbyCalls(), r.AtTodaysCalls()...)
+func (*Kind) Near(r pins.Recorded) pins.Neighbors {
+	return pins.Neighbors{Runs: append(r.AtNearbyCalls(), r.AtTodaysCalls()...)}
 }
 
 // Diagnose implements [driver.Kind].

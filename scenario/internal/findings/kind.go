@@ -59,12 +59,11 @@ var nodeNames = run.NodeNames{"customer": "client"}
 // Prepare implements [driver.Kind].
 func (k *Kind) Prepare(s *driver.Sweep) (driver.Policy, error) {
 	policy, err := k.Kind.Prepare(s)
-	policy.References, policy.Postpones, policy.HasShortSchedules = k.Engine, true, true
-	policy.HasExactNeighbors, policy.Means, policy.OwnFaults = true, k.means, ownFaults
-	k.trials = k.Engine.Trials()
-	policy.Searches = searches.OfScenario(k.trials)
-	policy.KnownFailures = k.Engine.FailedReferences
-	k.HasOverview, policy.GoesOnAfterFindings = true, false // Options.KeepGoing decides
+	k.trials, k.HasOverview = k.Engine.Trials(), true
+	policy.Searches, policy.References = searches.OfScenario(k.trials), k.Engine
+	policy.Failures = driver.TellAfterSearch
+	policy.Recheck = driver.Recheck{Means: k.means, OwnFaults: ownFaults}
+	s.Explainer.IsPatient = true // most findings have only one fault to begin with
 
 	execute := k.Engine.Wrap(s.Options.Execute)
 	s.Options.Execute = func(c run.Config, deadline time.Time) *run.Result { return k.forReports(execute(c, deadline)) }
@@ -90,7 +89,7 @@ func (k *Kind) Plan(settings search.Settings) *driver.Search {
 	plan := searches.ForScenario(k.trials).Plan(settings)
 	k.watchdog = driver.NewWatchdog(max(watchdogFactor*plan.Budget(), leastWatchdog), protocol.SweepsAccept())
 	k.watchdog.FreeRuns = 1 // the first run also starts the services
-	s := &driver.Search{Plan: plan, Watchdog: k.watchdog}
+	s := &driver.Search{Plan: plan, Watchdog: k.watchdog, KnownFailures: k.Engine.FailedReferences}
 	if !protocol.SweepsReport() { // faultline test shows its own progress
 		s.Progress = driver.Progress{Unit: "runs", Every: 20 * time.Second}
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/hmdsefi/faultline/scenario/internal/state"
 )
 
-// means is [driver.Policy.Means]. It names the demands on the steps of a cause, and the comparisons of its fields.
+// means is [driver.Recheck.Means]. It names the demands on the steps of a cause, and the comparisons of its fields.
 func (k *Kind) means(c finding.Cause) (means []string) {
 	s := k.Engine.Script()
 	if s == nil {
@@ -39,7 +39,7 @@ func (k *Kind) means(c finding.Cause) (means []string) {
 	return means
 }
 
-// ownFaults is [driver.Policy.OwnFaults].
+// ownFaults is [driver.Recheck.OwnFaults].
 func ownFaults(x *run.Result) (own driver.OwnFaults) {
 	if x.Scenario.HasHungUp {
 		own.Unscheduled = []fault.Kind{fault.HangUp}

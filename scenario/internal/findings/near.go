@@ -12,15 +12,15 @@ import (
 )
 
 // Near implements [driver.Kind].
-func (k *Kind) Near(r pins.Recorded) []pins.Nearby {
+func (k *Kind) Near(r pins.Recorded) pins.Neighbors {
 	all := atSameSite(r)
 	if all == nil {
 		all = append(r.AtNearbyCalls(), k.Engine.Near(r.Schedule)...)
 	}
-	if slices.ContainsFunc(r.Schedule.Choices, choice.IsTrial) { // the search of call sites plays no trial
-		return all
+	if !slices.ContainsFunc(r.Schedule.Choices, choice.IsTrial) { // the search of call sites plays no trial
+		all = append(all, r.AtTodaysCalls()...)
 	}
-	return append(all, r.AtTodaysCalls()...)
+	return pins.Neighbors{Runs: all, AreExact: true}
 }
 
 // atSameSite returns the runs that have a schedule's fault at the calls of the same functions. It
