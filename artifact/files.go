@@ -23,7 +23,7 @@ const (
 	PlotsFile    = "plots.svg"         // rate and latency of the clients' operations
 	SpaceFile    = "spacetime.svg"     // the story as a sequence diagram
 	PerfettoFile = "perfetto.json"     // the run for Perfetto and Chrome's trace viewer
-	DecidedFile  = "decided.svg"       // written by earlier releases, see [Why.Plot]
+	DecidedFile  = "decided.svg"       // only older artifacts have it, see [Why.Plot]
 	ShrinkFile   = "shrink.jsonl"      // the progress of shrinking, for resuming it
 
 	LogsFile       = "logs.jsonl"     // what programs printed, see [LogLine]

@@ -53,6 +53,7 @@ func InMemory(r *Report, s *fault.Schedule, ops []history.Operation, records ite
 // [Artifact.Records] reads when asked. Nothing in the directory is trusted:
 // sizes are bounded, links are refused, and an error names the file, the line,
 // the field and what to do. Views such as timeline.html may be missing.
+// An older artifact gets the facts that can be recovered from its texts.
 func Read(dir string) (*Artifact, error) {
 	recoverAt(dir)
 	root, err := os.OpenRoot(dir)
@@ -94,6 +95,7 @@ func (a *Artifact) read(root *os.Root) error {
 	if a.Report, err = ParseReport(data, a.path(a.names.report)); err != nil {
 		return err
 	}
+	migrateSteps(a.Report.Steps)
 	if a.names == whole {
 		a.files = a.Report.Files
 	}
@@ -160,7 +162,7 @@ func (a *Artifact) scan(yield func(kernel.Record, error) bool) {
 	}
 	defer f.Close()
 	n := uint64(0)
-	for rec, err := range scanTrace(f, a.path(name)) {
+	for rec, err := range migrateTrace(scanTrace(f, a.path(name))) {
 		if !yield(rec, err) || err != nil {
 			return
 		}

@@ -28,7 +28,7 @@ type Step struct {
 	// Repeats says that Note only repeats the failure's message, so the text of the story leaves it out.
 	Repeats bool `json:"repeats,omitzero"`
 
-	// Exchange is the same for a request and its response. It is 0 for other steps, and in older reports.
+	// Exchange is the same for a request and its response. It is 0 for other steps.
 	Exchange int `json:"exchange,omitzero"`
 }
 

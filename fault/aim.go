@@ -43,7 +43,7 @@ func (f *Fault) isRetargeted(shrunk bool) bool {
 	if f.Aim != "" {
 		return f.Aim != f.Target.checksum() && (f.leftOut() || !slices.Equal(names, f.Nodes))
 	}
-	// An older release or a person wrote the fault. Shrinking joins faults, and can leave only the
+	// A person may have written the fault. Shrinking joins faults, and can leave only the
 	// nodes of the one whose target is gone.
 	return !shrunk && len(names) > 0 && len(f.Nodes) > 0 &&
 		!slices.ContainsFunc(names, func(n string) bool { return slices.Contains(f.Nodes, n) })

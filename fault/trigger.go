@@ -202,8 +202,7 @@ const anyMessage = "*"
 func (w Trigger) afterReceive() bool { return w.Op == opReceive && w.After }
 
 // spelledOut returns the trigger of a script or a rule as a schedule has it. It then also matches packets that have
-// arrived, and a file's name in any directory. In the schedules of earlier releases the short spellings match
-// neither, and a replay must keep that.
+// arrived, and a file's name in any directory. In a schedule the short spellings match neither.
 func (w Trigger) spelledOut() Trigger {
 	if _, err := path.Match(w.File, ""); err == nil && w.File != "" && !strings.Contains(w.File, "/") {
 		w.File = inAnyDirectory + w.File

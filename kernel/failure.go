@@ -57,14 +57,10 @@ type Breach struct {
 	// has run out. Without such a line it is the first request that fails, with its error.
 	Outage string
 
-	// Former is the failure as earlier releases have worded it, and Plain as it is worded while no two steps have the same
-	// request. Pins store such words. Both have only a check and a message, and may be nil.
-	Former, Plain *Failure
-	// Aliases has further wordings that a pin may store.
-	Aliases []*Failure
-	// Stored has Fields and Outage as older accepted entries store them.
-	// It may be nil.
-	Stored *Breach
+	// Unnamed is the failure as it is worded if the test names no step, and Plain as it is worded if also no two steps have
+	// the same request. A record in those words stays valid when the test names or adds a step. Both have only a check
+	// and a message.
+	Unnamed, Plain *Failure
 }
 
 // Deviation says in which way a field of a [Breach] is wrong.

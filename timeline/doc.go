@@ -105,8 +105,8 @@
 // The story of a shrunk run has all its faults, because shrinking has tested them. So does a run with
 // at most six faults. Otherwise the story has only the faults that hit its steps.
 //
-// The story reads the facts of package kernel/fact, such as the request that a response answers. For an
-// older artifact it recovers the messages, statements and switches from the texts of the records. A story that is
+// The story reads the facts of package kernel/fact, such as the request that a response answers. [artifact.Read]
+// recovers the messages, statements and switches of an older artifact. A story that is
 // told anew for such an artifact lacks what needs other facts: waits, the goroutines that run during a stall, and
 // the steps that use the same path, key or row.
 //

@@ -17,7 +17,7 @@ func Sentence(r *kernel.Record) string { return phrase.Sentence(r) }
 // Routine reports whether records of a kind only note that something ran.
 func Routine(kind string) bool { return phrase.Routine(kind) }
 
-// Switches returns the decisions of the scheduler that a record has, also in an older artifact.
+// Switches returns the decisions of the scheduler that a record has.
 func Switches(r *kernel.Record) []fact.Switch { return phrase.Switches(r) }
 
 // endsBadly reports whether a record says that a connection or a dial has failed,

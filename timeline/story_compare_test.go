@@ -113,7 +113,7 @@ func TestStoryHasWhoWaitsForWhom(t *testing.T) {
 		l.command("worker", "queue", "BRPOP tasks 0", "")
 		if l.send("c1", "app", "GET /"); killed {
 			waiter := l.sql("2", "SELECT pg_advisory_lock(7)", "", false)
-			l.say("db", "sql/wait", append(waiter, str("holder", "a session of app"), str("lock", "an advisory lock"), str("sessions", "1"))...)
+			l.say("db", "sql/wait", append(waiter, str("holder", "a session of app"), str("lock", "an advisory lock"), blockedBy("1"))...)
 		} else {
 			l.send("app", "c1", "200 OK to GET /")
 		}
@@ -164,7 +164,7 @@ func TestStorySaysOnceForWhomAStatementWaits(t *testing.T) {
 	l.sql("1", "LOCK items", "LOCK TABLE", false)
 	waiter := l.sql("2", "SELECT * FROM items", "", false)
 	for range 2 {
-		l.say("db", "sql/wait", append(waiter, str("holder", "a session of app"), str("lock", "a lock on items"), str("sessions", "1"))...)
+		l.say("db", "sql/wait", append(waiter, str("holder", "a session of app"), str("lock", "a lock on items"), blockedBy("1"))...)
 	}
 	l.wait(time.Second)
 	l.say("", "timer")
@@ -183,7 +183,7 @@ func TestStoryTellsAQueueOfLocks(t *testing.T) {
 	l.sql("1", "LOCK items IN SHARE MODE", "LOCK TABLE", false)
 	for i, text := range []string{"ALTER TABLE items", "SELECT * FROM items"} {
 		waiter := l.sql(fmt.Sprint(i+2), text, "", false)
-		l.say("db", "sql/wait", append(waiter, str("holder", "a session of app"), str("lock", "a lock on items"), str("sessions", fmt.Sprint(i+1)))...)
+		l.say("db", "sql/wait", append(waiter, str("holder", "a session of app"), str("lock", "a lock on items"), blockedBy(fmt.Sprint(i+1)))...)
 	}
 	l.wait(time.Second)
 	l.say("", "timer")
@@ -208,7 +208,7 @@ func TestStoryNamesTheLostKeyThatMatters(t *testing.T) {
 }
 
 func TestStoryHasAStallDuringTheStart(t *testing.T) {
-	l := &tale{shrunk: true}
+	l := &tale{shrunk: true, stored: t}
 	l.say("n1", "node/boot", str("interleaving", "goroutine 1 of n1 stalls for 2ms at config.go:7"))
 	has(t, l.story("", "m"), "stalls for 2ms at config.go:7")
 }
@@ -274,4 +274,9 @@ func TestStoryKeepsLossesInACrowd(t *testing.T) {
 	l.say("app", "disk/sync", str("file", "ledger"), str("outcome", "io"))
 	l.crowd("app")
 	has(t, l.story("", "something is gone"), "syncs ledger, which fails: io")
+}
+
+// blockedBy returns the fact of a statement that waits for a session of app.
+func blockedBy(session string) kernel.Attr {
+	return fact.Blockers.Attr([]fact.Session{{Client: "app", Name: session}})
 }

@@ -43,8 +43,8 @@ func has(t *testing.T, story string, parts ...string) {
 }
 
 // refund is a run in which the response to a refund is lost among health checks and other orders.
-func refund(old bool) *tale {
-	l := &tale{shrunk: true, old: old}
+func refund(t *testing.T, old bool) *tale {
+	l := &tale{shrunk: true, old: old, stored: t}
 	health := func() {
 		for range 20 {
 			l.ask("shop", "bank", "GET /health")
@@ -70,14 +70,14 @@ func refund(old bool) *tale {
 func TestStoryFollowsRequests(t *testing.T) {
 	for i := range 4 {
 		message, isOld := []string{"order 2 is refunded twice", "the books do not balance"}[i%2], i >= 2
-		story := refund(isOld).story("", message)
+		story := refund(t, isOld).story("", message)
 		has(t, story, "shop polls bank, stock every ", "81 times: GET /health", "isolate on bank: drops 2 messages",
 			"shop → bank POST /refund?order=2&key=a → 200 OK [lost: the link is cut]", "POST /refund?order=2&key=b → 200 OK", message, "!/charge")
 		if strings.Count(story, "health") != 1 {
 			t.Errorf("health checks are not folded into one line:\n%s", story)
 		}
 	}
-	has(t, refund(false).story("", "order 3 is not paid"), "POST /charge?order=3", "!order=1")
+	has(t, refund(t, false).story("", "order 3 is not paid"), "POST /charge?order=3", "!order=1")
 }
 
 // Requests that clients cause are no polls, however alike they are.
@@ -96,7 +96,7 @@ func TestStoryDoesNotTakeWorkForPolls(t *testing.T) {
 // A segment that TCP sends again is no retry.
 func TestStoryTellsRetransmissionsOnce(t *testing.T) {
 	for _, isOld := range []bool{false, true} {
-		l := &tale{old: isOld}
+		l := &tale{old: isOld, stored: t}
 		l.send("c1", "n1", "PUT /k7", "loss")
 		again := slices.Clone(l.records[0].Attrs)
 		again[2] = num("id", 99)
@@ -236,7 +236,7 @@ func TestStoryFindsOperations(t *testing.T) {
 
 // Statements show their arguments. The transactions that change a table of the message are evidence.
 func TestStoryOfTransactions(t *testing.T) {
-	l := &tale{}
+	l := &tale{stored: t}
 	for i, table := range []string{"receipts", "sessions"} {
 		about := []kernel.Attr{str("client", "app"), num("transaction", int64(i+1))}
 		l.say("app", "timer")
@@ -255,7 +255,7 @@ func TestStoryOfARace(t *testing.T) {
 		"stalls for 1ms at a.go:7":                                     {"goroutine 3 (a.go:3) stalls for 1ms at a.go:7", "goroutine 4 (b.go:5) runs", "goroutine 3 (a.go:3) continues"},
 		"is preempted after a.go:7 by goroutine 4 (started at b.go:5)": {"goroutine 3 (a.go:3) is preempted after a.go:7 by goroutine 4 |"},
 	} {
-		l := &tale{shrunk: true}
+		l := &tale{shrunk: true, stored: t}
 		ran := fact.Ran.Attr([]fact.Goroutine{{Number: 1}, {Number: 3, Started: "a.go:3"}, {Number: 4, Started: "b.go:5"}})
 		l.say("n1", "go/turns", ran, str("interleaving", "goroutine 3 of n1 (started at a.go:3) "+decision))
 		l.say("n1", "timer")
@@ -274,7 +274,7 @@ func TestStoryOfARace(t *testing.T) {
 
 // The name of a file may have a space.
 func TestStoryOfARaceInAFileWithASpace(t *testing.T) {
-	l := &tale{shrunk: true}
+	l := &tale{shrunk: true, stored: t}
 	l.say("n1", "go/turns", str("goroutines", "my a.go:3, my b.go:5"),
 		str("interleaving", "goroutine 3 of n1 (started at my a.go:3) is preempted after my a.go:7 by goroutine 4 (started at my b.go:5)"))
 	l.say("n1", "timer")

@@ -1,9 +1,11 @@
 package timeline_test
 
 import (
+	"errors"
 	"regexp"
 	"slices"
 	"strings"
+	"testing"
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
@@ -21,6 +23,7 @@ type tale struct {
 	waited  time.Duration // besides the millisecond of each record
 
 	old        bool                   // the records have no facts
+	stored     *testing.T             // if it is set, the artifact is written and read again, so that it gets facts for its sentences
 	connection uint64                 // the number of the connection that the next requests use
 	requests   map[string]fact.Packet // the last request with each text
 	goroutine  fact.Goroutine         // that runs in the next events; zero for none
@@ -189,6 +192,31 @@ func (t *tale) artifact(node, message string, ops ...history.Operation) *artifac
 	}
 	r.Groups = []artifact.Group{{Name: "clients", Nodes: []string{"c1"}}}
 	a := artifact.InMemory(r, nil, ops, slices.Values(t.records))
+	if t.stored != nil {
+		a = reread(t.stored, r, t.records)
+	}
 	a.Logs = t.logs
+	return a
+}
+
+// reread writes an artifact, and returns what is read from it.
+func reread(t *testing.T, r *artifact.Report, records []kernel.Record) *artifact.Artifact {
+	t.Helper()
+	r.Package = "p"
+	w, err := artifact.Create(t.TempDir(), artifact.Key{Package: r.Package, Test: r.Test, Variant: r.Variant})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := errors.Join(w.Trace(slices.Values(records)), w.Report(r)); err != nil {
+		t.Fatal(err)
+	}
+	dir, err := w.Commit()
+	if err != nil {
+		t.Fatal(err)
+	}
+	a, err := artifact.Read(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
 	return a
 }

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/hmdsefi/faultline/internal/finding"
+	"github.com/hmdsefi/faultline/internal/migrate"
 )
 
 // FileName is the name of the file, beside go.mod.
@@ -27,8 +28,8 @@ type File struct {
 	Footer  string // the comment after the last entry, with its line ends
 
 	// Only [Read] sets these fields.
-	Lines     []int // has the line number of each entry
-	IsRenamed bool  // the file has an old name of the module, and the entries have today's name
+	Lines      []int // has the line number of each entry
+	IsOutdated bool  // the file has older words or an old name of the module, and the entries have today's
 }
 
 // Entry is one accepted failure.
@@ -72,7 +73,7 @@ func Read(dir string) (File, error) {
 	}
 	var entries []Entry
 	var lines []int
-	comment := ""
+	comment, isTranslated := "", false
 	for i, line := range strings.Split(strings.TrimPrefix(string(data), "\ufeff"), "\n") {
 		switch line = strings.TrimSpace(line); {
 		case line == "" || slices.Contains(strings.Split(header, "\n"), line):
@@ -83,12 +84,14 @@ func Read(dir string) (File, error) {
 			if err != nil {
 				return File{}, fmt.Errorf("%s:%d: %w; correct the line, or remove it and run faultline test --accept", path, i+1, err)
 			}
+			today := migrate.Entry(e.Class, e.Signature)
+			isTranslated, e.Signature = isTranslated || today != e.Signature, today
 			e.Comment, comment = comment, ""
 			entries, lines = append(entries, e), append(lines, i+1)
 		}
 	}
 	isRenamed := followRename(entries, dir)
-	return File{Entries: entries, Footer: comment, Lines: lines, IsRenamed: isRenamed}, nil
+	return File{Entries: entries, Footer: comment, Lines: lines, IsOutdated: isRenamed || isTranslated}, nil
 }
 
 func parse(line string) (Entry, error) {

@@ -34,7 +34,7 @@ func TestEntriesSurviveARenamedModule(t *testing.T) {
 		for _, e := range file.Entries {
 			packages = append(packages, e.Package)
 		}
-		if got := strings.Join(packages, " "); err != nil || got != c.want || file.IsRenamed != (got != c.recorded) {
+		if got := strings.Join(packages, " "); err != nil || got != c.want || file.IsOutdated != (got != c.recorded) {
 			t.Errorf("in %s, %q is read as %q, want %q; error %v", c.module, c.recorded, got, c.want, err)
 		}
 	}

@@ -49,8 +49,6 @@ type Cause struct {
 	Fields  []string
 	// Deviations says how the fields are wrong.
 	Deviations []kernel.Deviation
-	// HadNoFields says that earlier releases have recorded this failure without fields and without an outage.
-	HadNoFields bool
 
 	// Code has the lines that are under suspicion, such as a stale read with its write. Edits change it, so no entry has it.
 	Code []string

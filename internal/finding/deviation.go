@@ -35,9 +35,17 @@ func (c Cause) allows(field string, other Cause) bool {
 	return slices.Contains(c.Fields, field) && (len(own) == 0 || includes(own, other.directionsOf(field)))
 }
 
-// Allowed returns the fields of an accepted cause, except those that a failure has wrong in a new way.
+// Allowed returns the fields of a recorded cause, except those that a failure has wrong in a new way.
 func (c Cause) Allowed(failure Cause) []string {
 	return slices.DeleteFunc(slices.Clone(c.Fields), func(field string) bool { return !c.allows(field, failure) })
+}
+
+// Accepted returns the fields of an entry that it hides in a failure. It lacks those that the failure has wrong in a way
+// that the entry does not name.
+func (c Cause) Accepted(failure Cause) []string {
+	return slices.DeleteFunc(c.Allowed(failure), func(field string) bool {
+		return len(c.directionsOf(field)) == 0 && !includes([]string{Changed}, failure.directionsOf(field))
+	})
 }
 
 // sharesField reports whether some field is wrong in the same way in both causes.

@@ -4,8 +4,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/hmdsefi/faultline/internal/legacy"
 )
 
 // Excuse keeps a failure from failing a test.
@@ -27,13 +25,13 @@ type Excuse struct {
 //
 //	CHECK | SITE | source of the places... | reason | source of the calls... | frequency or "fragile" | @marks
 //
-// A brief signature ends after the places. Version 1 of the file of accepted failures has only brief signatures.
+// A brief signature ends after the places. An entry with such a signature covers every check that has this text.
 // A whole signature begins with the subtest that was running, if its check does not name that subtest.
 type Signature struct {
 	Brief     string
 	Whole     string // without the last two fields
 	Frequency Frequency
-	IsFragile bool // its class is timing, and races were told apart from that class
+	IsFragile bool // its class is timing
 	Marks     []string
 }
 
@@ -54,7 +52,6 @@ func (s Signature) String() string {
 
 // parseSignature reads a recorded signature. The result has either its brief form or its whole form.
 func parseSignature(text string) Signature {
-	text = legacy.Upgraded(text)
 	at := strings.LastIndex(text, marksField)
 	if at < 0 {
 		return Signature{Brief: text}
@@ -97,22 +94,22 @@ func (s Signature) Fits(e Excuse) bool {
 // Covers reports whether an excuse covers a failure whose class is known.
 func Covers(e Excuse, found Finding) bool {
 	now := parseSignature(found.Signature)
-	if brief := legacy.Upgraded(e.Signature); strings.Contains(separator+now.Whole+separator, separator+brief+separator) {
-		now.Brief = brief
+	if strings.Contains(separator+now.Whole+separator, separator+e.Signature+separator) {
+		now.Brief = e.Signature
 	}
-	return now.Fits(e) && e.Allows(found.Class, found.Former, now.Frequency)
+	return now.Fits(e) && e.Allows(found.Class, now.Frequency)
 }
 
-// Allows reports whether an excuse has the class of a failure, and lets it occur so often. An entry may be older than
-// a correction of that class.
-func (e Excuse) Allows(class, former Class, f Frequency) bool {
-	hasClass := e.Class == class || e.Class == former && e.Entry != "" && !e.IsOnlyForTiming()
-	return hasClass && f <= coveredFrequency(e)
+// HasOtherClass reports whether an excuse would cover a failure, if it had the class of that failure.
+func HasOtherClass(e Excuse, found Finding) bool {
+	differs := e.Class != found.Class
+	e.Class = found.Class
+	return differs && Covers(e, found)
 }
 
-// IsOnlyForTiming reports whether an excuse is for a fragile test, and so must not cover a race that fails the same check.
-func (e Excuse) IsOnlyForTiming() bool {
-	return e.Class == Timing && parseSignature(e.Signature).IsFragile
+// Allows reports whether an excuse has the class of a failure, and lets it occur so often.
+func (e Excuse) Allows(class Class, f Frequency) bool {
+	return e.Class == class && f <= coveredFrequency(e)
 }
 
 // IsForEverySchedule reports whether the failure of an excuse was recorded as one that no schedule avoids.

@@ -3,8 +3,6 @@ package finding
 import (
 	"strings"
 	"testing"
-
-	"github.com/hmdsefi/faultline/internal/legacy"
 )
 
 func TestRenamed(t *testing.T) {
@@ -17,15 +15,6 @@ func TestRenamed(t *testing.T) {
 		before, want := strings.ReplaceAll(signature, "NAME", "TestOld"), strings.ReplaceAll(signature, "NAME", "TestNew")
 		if got := Renamed(before, "TestOld", "TestNew"); got != want {
 			t.Errorf("got %q, want %q", got, want)
-		}
-	}
-}
-
-func TestOldEntriesOfAHang(t *testing.T) {
-	const old = "the test has not ended after # of virtual time"
-	for recorded, want := range map[string]string{"limit | " + old: "limit | hang", "TestA | " + old: "TestA | " + old} {
-		if got := legacy.Upgraded(recorded); got != want {
-			t.Errorf("%q becomes %q, want %q", recorded, got, want)
 		}
 	}
 }

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-
-	"github.com/hmdsefi/faultline/internal/legacy"
 )
 
 // RunEntry is the accepted form of a failure of faultline.Run. A written check fails in the same words for many bugs, so
@@ -95,11 +93,4 @@ func (e RunEntry) MayFit(signature string) bool {
 func (e RunEntry) Fits(signature string) bool {
 	needs, ok := strings.CutPrefix(signature, e.Failure+needsField)
 	return ok && (needs == e.Needs() || slices.EqualFunc(e.named(), strings.Split(needs, AndFault), Need.fits))
-}
-
-// FitsRace reports whether a signature that an earlier release has recorded for a race stands for the failure.
-// See [legacy.IsHoldOfRace] for the window.
-func (e RunEntry) FitsRace(signature string, window [][]string) bool {
-	needs, ok := strings.CutPrefix(signature, e.Failure+needsField)
-	return ok && legacy.IsHoldOfRace(needs, window)
 }

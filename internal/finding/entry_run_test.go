@@ -49,18 +49,3 @@ func TestOneHarmIsOneEntry(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
-
-func TestOldEntryCoversOnlyItsRace(t *testing.T) {
-	window := [][]string{{"load", "vote"}, {"save", "vote"}}
-	for needs, want := range map[string]bool{
-		"hold-call on app in save":         true,
-		"hold-call on app in load < vote":  true,
-		"hold-call on app in save < audit": false,
-		"kill on app in save":              false,
-		"no fault":                         true,
-	} {
-		if got := (RunEntry{Failure: "lost"}).FitsRace("lost | needs "+needs, window); got != want {
-			t.Errorf("an entry for %q covers it: %v", needs, got)
-		}
-	}
-}

@@ -22,9 +22,14 @@ const triggerField = "trigger: "
 // Corrupt is the outage of a cause with unsynced files, if nothing more is known of it.
 const Corrupt = "corrupt"
 
-// Covers reports whether an accepted cause explains a failure, and has all that is wrong in it.
+// Accepts reports whether an entry of faultline.accepted hides a failure. It must cover the failure, and must not leave
+// open what is wrong in it.
+func (c Cause) Accepts(failure Cause) bool { return c.Covers(failure) && !c.leavesOpenHarmOf(failure) }
+
+// Covers reports whether a recorded cause explains a failure, and has all that is wrong in it. A part that the cause
+// lacks stands for any value.
 func (c Cause) Covers(other Cause) bool {
-	switch other = c.viewOf(other); {
+	switch {
 	case !c.Explains(other):
 		return false
 	case c.Root != "":
@@ -47,38 +52,29 @@ func permits(listed, items []string) bool { return len(listed) == 0 || includes(
 // leavesOut reports whether an entry lacks such a list, although a failure has it.
 func leavesOut(listed, items []string) bool { return len(listed) == 0 && len(items) > 0 }
 
-// widened returns such a list with further items.
-func widened(listed, items []string) []string {
-	if len(listed) == 0 {
-		return nil
-	}
-	return union(listed, items)
-}
-
-// viewOf returns a failure in the form that it had when an entry was written.
-func (c Cause) viewOf(failure Cause) Cause {
-	if failure.HadNoFields && c.lacksFields() {
+// IsTooBroadFor reports whether an entry is about a failure, but says too little to accept it.
+func (c Cause) IsTooBroadFor(failure Cause) bool {
+	if c.IsOfFields() && len(c.Fields) == 0 && len(failure.Fields) > 0 {
 		failure.Fields, failure.Deviations, failure.Outage = nil, nil, ""
+		return c.Covers(failure)
 	}
-	return failure
+	return c.Covers(failure) && c.leavesOpenHarmOf(failure)
 }
 
-func (c Cause) lacksFields() bool { return c.IsOfFields() && len(c.Fields) == 0 }
-
-// IsBroadFor reports whether an entry that covers a failure would also cover the opposite harm,
-// other fields, other requests, or another error of the program.
-func (c Cause) IsBroadFor(failure Cause) bool {
+// leavesOpenHarmOf reports whether a cause that covers a failure would also cover the opposite harm,
+// other requests, or another error of the program.
+func (c Cause) leavesOpenHarmOf(failure Cause) bool {
 	if c.Root != "" || len(c.Unsynced) > 0 {
 		return false
 	}
 	hasOpposite := func(d kernel.Deviation) bool { return d.How != Changed && c.leavesOpen(d) }
-	return c.lacksFields() && failure.HadNoFields || c.Error == "" && failure.Error != "" ||
+	return c.Error == "" && failure.Error != "" ||
 		leavesOut(c.Harmed, failure.Harmed) || leavesOut(c.During, failure.During) || slices.ContainsFunc(failure.Deviations, hasOpposite)
 }
 
 // With returns a cause that also covers another failure of its finding.
 func (c Cause) With(other Cause) Cause {
-	if other = c.viewOf(other); len(c.Unsynced) > 0 {
+	if len(c.Unsynced) > 0 {
 		c.Unsynced = union(c.Unsynced, other.Unsynced)
 	}
 	if !overlap(c.Steps, other.Steps) && !c.isAlwaysWrong() {
@@ -90,7 +86,7 @@ func (c Cause) With(other Cause) Cause {
 	if c.Trigger == other.Trigger {
 		c.Code = union(c.Code, other.Code)
 	}
-	c.Harmed, c.During = widened(c.Harmed, other.Harmed), widened(c.During, other.During)
+	c.Harmed, c.During = union(c.Harmed, other.Harmed), union(c.During, other.During)
 	c.Deviations = c.deviationsWith(other)
 	c.Fields = union(c.Fields, other.Fields)
 	return c
@@ -112,19 +108,19 @@ func (c Cause) mayShareEntry(other Cause) bool {
 	return !c.IsOfFields() || c.isAlwaysWrong() || hasSameHarm || includes(other.Steps, c.Steps)
 }
 
-// Entries returns causes that cover some failures, and no other harm.
+// Entries returns causes that accept some failures, and no other harm.
 func Entries(causes []Cause) (entries []Cause) {
 	for _, group := range GroupCauses(causes, func(c Cause) Cause { return c }) {
 		entry := group[0]
 		for _, c := range group[1:] {
-			if wider := entry.With(c); entry.mayShareEntry(c) && wider.Covers(c) && wider.Covers(group[0]) {
+			if wider := entry.With(c); entry.mayShareEntry(c) && wider.Accepts(c) && wider.Accepts(group[0]) {
 				entry = wider
 			}
 		}
 		entry.Code = nil
 		entries = append(entries, entry)
 		// A finding can also have a failure of another form, such as an outage, which needs its own entry.
-		entries = append(entries, Entries(slices.DeleteFunc(group[1:], entry.Covers))...)
+		entries = append(entries, Entries(slices.DeleteFunc(group[1:], entry.Accepts))...)
 	}
 	return entries
 }

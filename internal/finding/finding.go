@@ -18,7 +18,6 @@ type Finding struct {
 	Timer    string        `json:",omitempty"` // where the timer was set that overtakes them
 	Switches string        `json:",omitempty"` // the few lines outside of tests at which a race needs goroutines to switch
 	Pacer    string        `json:",omitempty"` // the dependency that paces the test, such as a mock clock, if the race is in it
-	Former   Class         `json:",omitempty"` // the other class that earlier versions have recorded it with
 
 	Text   string `json:",omitempty"` // the report
 	Replay string `json:",omitempty"` // the command that replays it

@@ -151,10 +151,9 @@ func (c Cause) hasLocationOf(other Cause) bool {
 
 // These words begin the lines of [Cause.Evidence] that are no items of [Cause.Code].
 const (
-	damageKey   = "harm: "
-	placeKey    = "place: "
-	lineKey     = "line: "
-	noFieldsKey = "had no fields"
+	damageKey = "harm: "
+	placeKey  = "place: "
+	lineKey   = "line: "
 )
 
 // Evidence returns what groups a cause beside its [Cause.Signature], with one key on each line.
@@ -170,9 +169,6 @@ func (c Cause) Evidence() string {
 	for _, line := range c.Lines {
 		keys = append(keys, lineKey+line)
 	}
-	if c.HadNoFields {
-		keys = append(keys, noFieldsKey)
-	}
 	return strings.Join(keys, "\n")
 }
 
@@ -185,8 +181,6 @@ func (c *Cause) AddEvidence(text string) {
 			c.Places = append(c.Places, place)
 		} else if line, ok := strings.CutPrefix(key, lineKey); ok {
 			c.Lines = append(c.Lines, line)
-		} else if key == noFieldsKey {
-			c.HadNoFields = true
 		} else if key != "" {
 			c.Code = append(c.Code, key)
 		}

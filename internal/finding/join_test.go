@@ -94,14 +94,14 @@ func TestEntryCoversOnlyTheHarmThatWasSeen(t *testing.T) {
 		"another error":            {dirty, crashLoop("damaged", "main"), false, false},
 		"another exit":             {dirty, crashLoop("dirty", "load"), false, false},
 		"no error was seen":        {crashLoop(NoError, ""), dirty, false, false},
-		"an older outage":          {crashLoop("", ""), dirty, true, true},
-		"older fields":             {mails.With(repeat), loss, true, true},
+		"an older outage":          {crashLoop("", ""), dirty, false, true},
+		"older fields":             {mails.With(repeat), loss, false, true},
 		"older fields of a text":   {mails, mails.wrong(Changed), true, false},
 	} {
 		signature := c.entry.Signature("TestA")
 		entry, err := ParseCause(signature)
 		entry.AddEvidence(c.entry.Evidence())
-		if covers, isBroad := entry.Covers(c.failure), entry.IsBroadFor(c.failure); err != nil || covers != c.covers || isBroad != c.isBroad {
+		if covers, isBroad := entry.Accepts(c.failure), entry.IsTooBroadFor(c.failure); err != nil || covers != c.covers || isBroad != c.isBroad {
 			t.Errorf("%s: %s covers it: %v, is broad: %v, error %v", name, signature, covers, isBroad, err)
 		}
 	}

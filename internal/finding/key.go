@@ -15,7 +15,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hmdsefi/faultline/internal/legacy"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -29,10 +28,24 @@ type Key struct {
 	Reason  string         // what a check has said beyond its site, without values
 	Lines   string         // the lines that have led to the failure, and its subtest
 	Breach  *kernel.Breach // nil unless a scenario has raised the failure
-	Aliases []Key          // that older records can have for the failure
+	Aliases []Key          // that the failure has had before the test named or added steps
 }
 
 const separator = " | "
+
+// These are parts of a site.
+const (
+	WaitsIn  = " @ "              // precedes the waiting functions of a deadlock or a leak
+	wrongIn  = "; wrong fields: " // precedes the wrong fields, in a findings file
+	HangSite = "hang"             // is the whole site of a hang
+)
+
+// WithoutDetails returns a site without its waiting functions and its wrong fields.
+func WithoutDetails(site string) string {
+	site, _, _ = strings.Cut(site, wrongIn)
+	site, _, _ = strings.Cut(site, WaitsIn)
+	return site
+}
 
 // Signature returns the part of the key that artifacts store.
 func (k Key) Signature() string { return k.Kind + separator + k.Check + separator + k.Site }
@@ -54,5 +67,5 @@ func (k Key) SiteWithFields() string {
 	if k.Breach == nil || len(k.Breach.Fields) == 0 {
 		return k.Site
 	}
-	return k.Site + legacy.WrongIn + strings.Join(slices.Sorted(slices.Values(k.Breach.Fields)), ", ")
+	return k.Site + wrongIn + strings.Join(slices.Sorted(slices.Values(k.Breach.Fields)), ", ")
 }

@@ -52,13 +52,14 @@ func TestEntryOfAnOutageHasItsRequests(t *testing.T) {
 		"another request":      {export, deposit, false, false},
 		"another response":     {export, dropped("export gets no response"), false, false},
 		"both were seen":       {Entries([]Cause{export, deposit})[0], deposit, true, false},
-		"an older entry":       {dropped().With(export), deposit, true, true},
+		"an older entry":       {dropped(), deposit, false, true},
 		"a page, another step": {brokenPage(Kill, "a", ""), brokenPage(Kill, "b", ""), false, false},
 		"a page, a seed":       {brokenPage(Kill, "a", ""), brokenPage(Kill, "", ""), true, false},
-		"a page, older":        {brokenPage(Kill, "", ""), brokenPage(Kill, "b", ""), true, true},
+		"a seed, then a step":  {Entries([]Cause{brokenPage(Kill, "", ""), brokenPage(Kill, "b", "")})[0], brokenPage(Kill, "b", ""), true, false},
+		"a page, older":        {brokenPage(Kill, "", ""), brokenPage(Kill, "b", ""), false, true},
 	} {
 		entry, err := ParseCause(c.entry.Signature("TestA"))
-		if covers, isBroad := entry.Covers(c.failure), entry.IsBroadFor(c.failure); err != nil || covers != c.covers || isBroad != c.isBroad {
+		if covers, isBroad := entry.Accepts(c.failure), entry.IsTooBroadFor(c.failure); err != nil || covers != c.covers || isBroad != c.isBroad {
 			t.Errorf("%s: the entry covers it: %v, is broad: %v, error %v", name, covers, isBroad, err)
 		}
 	}

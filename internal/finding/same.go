@@ -2,21 +2,31 @@ package finding
 
 import (
 	"slices"
+	"strings"
 
-	"github.com/hmdsefi/faultline/internal/legacy"
+	"github.com/hmdsefi/faultline/internal/mask"
 )
 
 // SameFailure reports whether two runs of one binary have failed in the same way.
 func SameFailure(a, b Key) bool { return a.Identity() == b.Identity() }
 
-// SameAfterEdits reports whether a failure is the one that was recorded, maybe with older code or an older faultline.
-// A record without a site stands for every failure of its check.
+// SameAfterEdits reports whether a failure is the one that was recorded, maybe with older code.
 func SameAfterEdits(recorded, now Key) bool {
 	fits := func(k Key) bool {
-		hasSite := recorded.Site == "" || recorded.Site == k.Site || legacy.IsSiteOf(recorded.Site, k.Site)
-		return recorded.Kind == k.Kind && recorded.Check == k.Check && hasSite
+		return recorded.Kind == k.Kind && recorded.Check == k.Check && standsFor(recorded.Site, k.Site)
 	}
 	return fits(now) || slices.ContainsFunc(now.Aliases, fits)
+}
+
+// standsFor reports whether a site has all that a recorded site says. A record may lack the details, or the whole site.
+// Our own words before the waiting functions do not count, and neither does a value at the end of a message.
+func standsFor(recorded, site string) bool {
+	if _, functions, ok := strings.Cut(recorded, WaitsIn); ok {
+		return strings.HasSuffix(site, WaitsIn+functions)
+	}
+	const value = " " + mask.Value
+	hasSameWords := strings.TrimSuffix(recorded, value) == strings.TrimSuffix(WithoutDetails(site), value)
+	return recorded == "" || recorded == site || hasSameWords
 }
 
 // SameCause reports whether two findings of a package have one cause. One sleep that is too short can fail many checks,

@@ -28,7 +28,7 @@ type List struct {
 	Test    string `json:"test"`
 	// Invocation says how the test was run.
 	Invocation Invocation `json:"invocation"`
-	// Program is nil in the lists of older releases.
+	// Program is nil if it is not known.
 	Program  *Program  `json:"program,omitempty"`
 	Findings []Finding `json:"findings"`
 }

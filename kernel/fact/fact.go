@@ -80,7 +80,7 @@ func (k Key[T]) Attr(value T) kernel.Attr {
 	return kernel.Str(string(k), string(text))
 }
 
-// Of returns a fact of a record. ok is false if the record lacks it, as those of older traces do.
+// Of returns a fact of a record. ok is false if the record lacks it.
 func (k Key[T]) Of(r *kernel.Record) (value T, ok bool) {
 	a, ok := r.Get(string(k))
 	ok = ok && json.Unmarshal([]byte(a.Text), &value) == nil
@@ -225,7 +225,7 @@ type Lookup struct {
 	By   Goroutine `json:"by,omitzero"`
 	For  Task      `json:"for,omitzero"`
 	At   string    `json:"at,omitempty"`   // the line of the program
-	From *Caller   `json:"from,omitempty"` // nil in older traces
+	From *Caller   `json:"from,omitempty"` // nil if it is not known
 
-	Before uint64 `json:"before,omitempty"` // the index of the next record; 0 in older traces
+	Before uint64 `json:"before,omitempty"` // the index of the next record; 0 if it is not known
 }

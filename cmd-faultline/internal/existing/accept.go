@@ -78,7 +78,7 @@ func (r *Result) updateAccepted(request *Request, module, dir string, runs []*pa
 			}
 		}
 	}
-	if !request.Accept || slices.Equal(entries, file.Entries) && !file.IsRenamed {
+	if !request.Accept || slices.Equal(entries, file.Entries) && !file.IsOutdated {
 		return nil
 	}
 	file.Entries = entries

@@ -34,7 +34,7 @@ func TestWarningsHideNoRace(t *testing.T) {
 	}
 }
 
-// Package triage has the rules for causes and for corrected classes. These runs must supply their facts.
+// Package triage has the rules for causes. These runs must supply their facts.
 func TestFactsOfStalledRuns(t *testing.T) {
 	const tests = "-run=TestRaceWith|TestRaceWhilePolling|TestLostWakeUp|TestLeftBehind"
 	result, out := run(t, quickModule(t, "timing"), tests)
@@ -45,13 +45,13 @@ func TestFactsOfStalledRuns(t *testing.T) {
 		}
 	}
 	for test, want := range map[string]finding.Class{
-		"TestRaceWithOwnTimer": finding.Timing,
-		"TestRaceWithNetwork":  finding.Timing,
-		"TestLostWakeUp":       finding.Timing,
-		"TestLeftBehindALock":  finding.Deadlock,
+		"TestRaceWithOwnTimer": finding.Order,
+		"TestRaceWithNetwork":  finding.Order,
+		"TestLostWakeUp":       finding.Deadlock,
+		"TestLeftBehindALock":  finding.Leak,
 	} {
-		if got := last[test].Former; got != want {
-			t.Errorf("%s has the former class %q, want %q\n%s", test, got, want, out)
+		if got := last[test].Class; got != want {
+			t.Errorf("%s has the class %q, want %q\n%s", test, got, want, out)
 		}
 	}
 	if !finding.SameCause(last["TestRaceWithOwnTimer"], last["TestRaceWhilePolling"]) {

@@ -8,9 +8,8 @@ import (
 	"github.com/hmdsefi/faultline/internal/finding"
 )
 
-// causesSchema has the causes that the failures of a scenario's finding have had. Each sweep adds it if it is
-// missing. Earlier releases ignore it, so it needs no new version of the file. An empty cause marks a finding
-// of such a release, which stands for every failure in its words.
+// causesSchema has the causes that the failures of a scenario's finding have had. A finding without a cause, or
+// with an empty cause, stands for every failure in its words.
 const causesSchema = `CREATE TABLE IF NOT EXISTS causes (
 	finding INTEGER NOT NULL REFERENCES findings,
 	test    INTEGER NOT NULL REFERENCES tests,

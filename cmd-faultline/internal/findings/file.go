@@ -62,7 +62,7 @@ func OpenForSweep(path string) (*File, error) {
 		return nil, err
 	}
 	f.lock = lock
-	if _, err := f.db.Exec(causesSchema); err != nil {
+	if _, err := f.db.Exec(migration); err != nil {
 		_ = f.Close()
 		return nil, f.fail(err)
 	}

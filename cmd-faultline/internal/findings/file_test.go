@@ -217,12 +217,17 @@ func TestFullDisk(t *testing.T) {
 
 // Files in which the virtual time has overflowed can be used again.
 func TestOverflowedFile(t *testing.T) {
-	f := sweepFile(t, filepath.Join(t.TempDir(), "f.db"))
 	for stored, want := range map[string]VirtualTime{"1e19": 1.1e19, "-5000000000000000000": 1e18} {
+		path := filepath.Join(t.TempDir(), "f.db")
+		f := sweepFile(t, path)
 		one := addTest(t, f, stored)
 		if _, err := f.db.Exec("UPDATE tests SET virtual = " + stored); err != nil {
 			t.Fatal(err)
 		}
+		if err := f.Close(); err != nil {
+			t.Fatal(err)
+		}
+		f = sweepFile(t, path)
 		save(t, f, one, Result{Part: Part{0, 1}, Virtual: 1e18})
 		if sum, err := f.Totals(one); err != nil || sum.Virtual != want {
 			t.Errorf("after %s the time is %v, want %v (%v)", stored, sum.Virtual, want, err)

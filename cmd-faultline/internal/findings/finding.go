@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/hmdsefi/faultline/internal/finding"
-	"github.com/hmdsefi/faultline/internal/legacy"
 )
 
 // State says what has become of a finding.
@@ -31,12 +30,6 @@ type Signature struct {
 	Kind    string // kind of failure, such as invariant
 	Check   string // check that failed
 	Site    string // place of a panic, or message without its values
-}
-
-// Older returns the signature that older files have for the same failure.
-func (s Signature) Older() Signature {
-	s.Site = legacy.OlderSite(s.Site)
-	return s
 }
 
 // Recurs reports whether a failure is the one that was recorded with this signature.

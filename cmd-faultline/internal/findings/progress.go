@@ -128,7 +128,7 @@ func (f *File) Save(t Test, r Result) ([]Finding, error) {
 				return err
 			}
 		}
-		_, err := tx.Exec(`UPDATE tests SET seeds = seeds + ?, virtual = max(virtual, 0) + ?, quiet = CASE WHEN ? < 0 THEN quiet + ? ELSE ? END WHERE id = ?`,
+		_, err := tx.Exec(`UPDATE tests SET seeds = seeds + ?, virtual = virtual + ?, quiet = CASE WHEN ? < 0 THEN quiet + ? ELSE ? END WHERE id = ?`,
 			r.Len(), float64(r.Virtual), quiet, r.Len(), quiet, t.ID)
 		return err
 	})
@@ -168,9 +168,9 @@ func addPart(tx *sql.Tx, t Test, p Part) error {
 // addFailure counts a failure. It says whether the finding is new or was gone, and whether it is
 // the first of its signature in this version.
 func (f *File) addFailure(tx *sql.Tx, t Test, x Failure) (id int64, unshrunk, first bool, err error) {
-	if older := x.Older(); older != x.Signature { // the first such failure takes over an older finding, which stays known
+	if brief := finding.WithoutDetails(x.Site); brief != x.Site { // it takes over a finding without details, which stays known
 		_, err = tx.Exec(`UPDATE OR IGNORE findings SET site = ? WHERE package = ? AND test = ? AND kind = ? AND "check" = ? AND site = ?`,
-			x.Site, t.Package, t.Name, x.Kind, x.Check, older.Site)
+			x.Site, t.Package, t.Name, x.Kind, x.Check, brief)
 		if err != nil {
 			return 0, false, false, err
 		}
@@ -226,8 +226,7 @@ type Count struct {
 // Totals adds up what was run of a test.
 func (f *File) Totals(t Test) (Totals, error) {
 	var sum Totals
-	// In older files, an overflow may have left a negative time.
-	err := f.db.QueryRow(`SELECT seeds, max(virtual, 0), quiet, (SELECT count(*) FROM hits WHERE test = tests.id AND hits.seeds = 1) FROM tests WHERE id = ?`, t.ID).
+	err := f.db.QueryRow(`SELECT seeds, virtual, quiet, (SELECT count(*) FROM hits WHERE test = tests.id AND hits.seeds = 1) FROM tests WHERE id = ?`, t.ID).
 		Scan(&sum.Seeds, &sum.Virtual, &sum.Quiet, &sum.Once)
 	if err != nil {
 		return sum, f.fail(err)

@@ -2,8 +2,10 @@ package accept
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/hmdsefi/faultline/internal/finding"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/report"
 	"github.com/hmdsefi/faultline/kernel"
 )
@@ -23,13 +25,27 @@ func (a *Ledger) Add(d report.Diagnosis, f *kernel.Failure) bool {
 // steps that fail in the same code.
 func (a *Ledger) Covers(c finding.Cause) bool {
 	for _, e := range a.entries {
-		if e.cause != nil && e.cause.Covers(c) {
-			e.isBroad = e.isBroad || e.cause.IsBroadFor(c)
+		if e.cause != nil && e.cause.Accepts(c) {
 			*e.cause, e.isMet = e.cause.With(c), true
 			return true
 		}
 	}
 	return false
+}
+
+// NoteTooBroad remembers the entries that are about a failure, but say too little to cover it.
+func (a *Ledger) NoteTooBroad(c finding.Cause, f *kernel.Failure) {
+	key := failure.KeyOf(f)
+	for _, e := range a.entries {
+		if e.cause != nil {
+			e.isTooBroad = e.isTooBroad || e.cause.IsTooBroadFor(c)
+			continue
+		}
+		namesCheck := func(k finding.Key) bool {
+			return strings.HasPrefix(e.signature, failure.JoinFields(a.test, k.Check)+failure.Separator)
+		}
+		e.isTooBroad = e.isTooBroad || key.Breach != nil && (namesCheck(key) || slices.ContainsFunc(key.Aliases, namesCheck))
+	}
 }
 
 // Learn lets the entries meet some failures in any order, because one can teach the step or the code of another.
@@ -47,7 +63,7 @@ func (a *Ledger) MayCover(c finding.Cause) bool {
 		}
 		informed := *e.cause
 		informed.Code, informed.Steps = c.Code, c.Steps
-		return informed.Covers(c)
+		return informed.Accepts(c)
 	})
 }
 
@@ -55,13 +71,13 @@ func (a *Ledger) MayCover(c finding.Cause) bool {
 func (a *Ledger) Fields(c finding.Cause) (fields []string) {
 	for _, e := range a.entries {
 		if known := e.cause; known != nil && known.IsOfFields() && known.Explains(c) {
-			fields, e.isMet = append(fields, known.Allowed(c)...), true
-			e.isBroad = e.isBroad || known.IsBroadFor(c)
+			accepted := known.Accepted(c)
+			fields, e.isMet = append(fields, accepted...), e.isMet || len(accepted) > 0
 		}
 	}
 	for _, e := range a.examples {
 		if known := e.Cause; known.IsOfFields() && known.Explains(c) {
-			fields = append(fields, known.Allowed(c)...)
+			fields = append(fields, known.Accepted(c)...)
 		}
 	}
 	return fields

@@ -13,22 +13,13 @@ import (
 
 // An entry of this form names a failure together with the faults that it needs, see [finding.RunEntry].
 
-// Terms says what such entries mean for one failure. They are zero unless entries name that failure by its cause today.
-type Terms struct {
-	IsOutdated bool // --accept adds no such entry
-	IsBroad    bool // such an entry would cover another kind of harm too
-
-	// Fitting returns a test for the signatures that cover a recorded run, whichever faults it needs. It may be nil.
-	Fitting func(words finding.RunEntry, full *run.Result) func(signature string) bool
-}
-
 // CoverByFaults tries the entries that name faults and their places. The runs behind such an entry lack those faults, or
-// have them at other calls.
-func (a *Ledger) CoverByFaults(try variant.Try, f *Failed, terms Terms) Cover {
+// have them at other calls. mayAdd says that --accept records the failure in this form.
+func (a *Ledger) CoverByFaults(try variant.Try, f *Failed, mayAdd bool) Cover {
 	if !f.Result.IsRepeatable() {
 		return Cover{}
 	}
-	adds := a.accepting && !terms.IsOutdated
+	adds := a.accepting && mayAdd
 	words := finding.RunEntry{Failure: failure.EntryText(a.test, f.Result.Failure)}
 	needsHarms := adds || a.find(words.MaySuffer) != nil
 	if !needsHarms && a.find(words.MayFit) == nil {
@@ -37,9 +28,6 @@ func (a *Ledger) CoverByFaults(try variant.Try, f *Failed, terms Terms) Cover {
 	full := f.Record(try)
 	if full == nil {
 		return Cover{}
-	}
-	if terms.Fitting != nil && a.meetsBroadly(terms.Fitting(words, full)) {
-		return Cover{IsAccepted: true}
 	}
 	cause := neededfaults.Find(func(c run.Config) *run.Result {
 		c.Excused = f.Config.Excused
@@ -51,7 +39,7 @@ func (a *Ledger) CoverByFaults(try variant.Try, f *Failed, terms Terms) Cover {
 	isExact := func(signature string) bool { return signature == cause.Signature() }
 	switch e := cmp.Or(a.find(isExact), a.find(cause.Fits)); {
 	case e != nil:
-		e.isMet, e.isBroad = true, e.isBroad || terms.IsBroad
+		e.isMet = true
 	case a.find(words.MaySuffer) != nil && a.meetsHarms(&cause):
 	case !adds:
 		return Cover{Needs: cause.Needs()}
@@ -73,16 +61,6 @@ func (f *Failed) behind(cause neededfaults.Cause, full *run.Result) (runs []run.
 		}
 	}
 	return runs
-}
-
-// meetsBroadly reports whether some entries fit, and marks them as broad.
-func (a *Ledger) meetsBroadly(fits func(signature string) bool) (isMet bool) {
-	for _, e := range a.entries {
-		if fits(e.signature) {
-			e.isMet, e.isBroad, isMet = true, true, true
-		}
-	}
-	return isMet
 }
 
 // meetsHarms reports whether the entries that name harms cover a failure, and marks them.

@@ -3,9 +3,10 @@
 package accept
 
 import (
+	"fmt"
 	"slices"
-	"strconv"
 
+	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/internal/accepted"
 	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
@@ -38,7 +39,8 @@ type entry struct {
 	line      int
 	cause     *finding.Cause // nil for a finding.RunEntry; it learns the code of the failures that it covers
 	isMet     bool
-	isBroad   bool // it has covered a failure, and would cover another kind of harm too
+
+	isTooBroad bool // it is about a failure that has occurred, but says too little to cover it
 }
 
 // Read reads the entries of a test.
@@ -73,15 +75,19 @@ func (a *Ledger) Met() (signatures []string) {
 	return signatures
 }
 
-// BroadLines returns the line numbers of the entries that have covered a failure, and that do not say
-// which harm they accept.
-func (a *Ledger) BroadLines() (lines []string) {
+// TooBroad names each entry that has not covered a failure because it says too little, and says how to rewrite it.
+// It returns "" if there is none.
+func (a *Ledger) TooBroad() string {
+	var lines string
 	for _, e := range a.entries {
-		if e.isBroad {
-			lines = append(lines, strconv.Itoa(e.line))
+		if e.isTooBroad && e.line > 0 {
+			lines += fmt.Sprintf("\n\t%s:%d: %s", accepted.FileName, e.line, artifact.Visible(e.signature))
 		}
 	}
-	return lines
+	if lines == "" {
+		return ""
+	}
+	return "these entries are too broad, so they hide nothing; run faultline test --accept to rewrite them, and review the result" + lines
 }
 
 // New returns the signatures that --accept must add. It also returns a headline for each signature that names a cause.
@@ -94,7 +100,7 @@ func (a *Ledger) New() (signatures []string, headlines map[string]string) {
 	}
 	for _, c := range finding.Entries(a.chosen.causesAmong(causes)) {
 		signatures = append(signatures, c.Signature(a.test))
-		fits := func(e example) bool { return e.Cause.Trigger == c.Trigger && c.Covers(e.Cause) }
+		fits := func(e example) bool { return e.Cause.Trigger == c.Trigger && c.Accepts(e.Cause) }
 		if i := slices.IndexFunc(a.examples, fits); i >= 0 {
 			headlines[c.Signature(a.test)] = a.examples[i].headline()
 		}

@@ -109,7 +109,7 @@ func (s *suspect) sharesDetail(recorded recheck.Run, f *accept.Failed) bool {
 		return slices.ContainsFunc(s.causes, f.Diagnosis.Cause.SharesDetailWith)
 	}
 	message, _, _ := strings.Cut(f.Result.Failure.Message, "\n")
-	return recorded.Message == "" || recorded.Message == message // older lists lack it
+	return recorded.Message == "" || recorded.Message == message
 }
 
 // verdict returns one of the verdicts of package recheck, with its reason.
@@ -176,7 +176,7 @@ func (s *Sweep) doubtPasses() {
 		case len(lost) > 0:
 			sus.doubt = "its runs cannot show it, because the test no longer has " + human.List(lost, 3) + "; run the whole test"
 		case changes == nil:
-			sus.doubt = "its runs pass, but its record has no evidence for a fix, because an earlier release wrote it; run the whole test"
+			sus.doubt = "its runs pass, but its record has no evidence for a fix, because an older version of faultline wrote it; run the whole test"
 		default:
 			sus.doubt = changes.Doubt(sus.Finding)
 		}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/internal/finding"
+	"github.com/hmdsefi/faultline/internal/migrate"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/release"
 	"github.com/hmdsefi/faultline/internal/runner/env"
@@ -233,7 +234,7 @@ func (p *planner) planShrink(dir string) (jobs, error) {
 	}
 	p.Reporter.Artifacts = root
 	key := finding.Key{Kind: r.Failure.Kind, Check: r.Failure.Check}
-	key.Site = strings.TrimPrefix(r.Signature, key.Signature())
+	key.Site = migrate.Site(key.Kind, strings.TrimPrefix(r.Signature, key.Signature()))
 	j := job{name: "shrink=" + r.Seed.String(), run: artifact.RunOf(a.Schedule), replay: a.Schedule, source: dir, expect: a.Schedule.Expect,
 		resume: &postmortem.Resumed{Dir: dir, Variant: r.Variant, Key: key, Command: r.Replay.Command, Why: r.Why}}
 	if slices.ContainsFunc(r.Files, func(f artifact.File) bool { return f.Name == artifact.MinimalFile }) {

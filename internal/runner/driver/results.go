@@ -11,7 +11,6 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/human"
-	"github.com/hmdsefi/faultline/internal/legacy"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
@@ -40,7 +39,7 @@ func (s *Sweep) results(t *testing.T, j job, x *run.Result) {
 		line.Hash = hex.EncodeToString(x.End.Hash[:])
 	}
 	if f := x.Failure; f != nil {
-		key := failure.KeyOf(legacy.InFormerWords(f)) // a findings file must recognize it
+		key := failure.UnnamedKeyOf(f) // a finding stays known when its step gets a name
 		line.Result, line.Kind, line.Check, line.Site, line.Message = "fail", key.Kind, key.Check, key.SiteWithFields(), f.Message
 		line.TimeNs, line.Event = int64(f.Time), f.Event
 		if j.cause != nil && x.IsRepeatable() {

@@ -6,7 +6,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/hmdsefi/faultline/internal/legacy"
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/mask"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
@@ -90,7 +90,7 @@ const maxSite = 160 // bytes of a site
 // For a deadlock or a leak, the functions that wait follow. Pinned schedules store it.
 func Site(f *kernel.Failure) string {
 	if IsHang(f) {
-		return legacy.HangSite
+		return finding.HangSite
 	}
 	if function := culprit(f); function != "" {
 		return function
@@ -99,7 +99,7 @@ func Site(f *kernel.Failure) string {
 	text := withoutValues(line)
 	text = strings.ToValidUTF8(text[:min(len(text), maxSite)], "")
 	if waits := blamedWaits(f); len(waits) > 0 {
-		text += legacy.WaitsIn + functionsOf(waits)
+		text += finding.WaitsIn + functionsOf(waits)
 	}
 	return text
 }

@@ -33,7 +33,7 @@ func TestSiteForgetsValues(t *testing.T) {
 	}
 }
 
-// Schedules and artifacts of older versions name the same anomaly with a number of places.
+// A value at the end of a message does not count.
 func TestSame(t *testing.T) {
 	recorded := failureWith("the history is not serializable: write skew (in 2 places, this is one)\n  T1: …", "")
 	now := failureWith("the history is not serializable: write skew\n  T1: …", "")

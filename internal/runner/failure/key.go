@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/hmdsefi/faultline/internal/finding"
-	"github.com/hmdsefi/faultline/internal/legacy"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -19,8 +18,21 @@ func KeyOf(f *kernel.Failure) finding.Key {
 		key.Lines += f.Facts.Subtest
 		key.Breach = f.Facts.Breach
 	}
-	for _, words := range legacy.Wordings(f) {
-		key.Aliases = append(key.Aliases, finding.Key{Kind: f.Kind, Check: words.Check, Site: Site(words)})
+	if b := key.Breach; b != nil && b.Unnamed != nil {
+		for _, words := range []*kernel.Failure{b.Unnamed, b.Plain} {
+			key.Aliases = append(key.Aliases, finding.Key{Kind: f.Kind, Check: words.Check, Site: Site(words)})
+		}
+	}
+	return key
+}
+
+// UnnamedKeyOf returns the key of a failure without the names that a scenario gives to its steps.
+func UnnamedKeyOf(f *kernel.Failure) finding.Key {
+	key := KeyOf(f)
+	if b := key.Breach; b != nil && b.Unnamed != nil {
+		unnamed := *f
+		unnamed.Check, unnamed.Message = b.Unnamed.Check, b.Unnamed.Message
+		return KeyOf(&unnamed)
 	}
 	return key
 }

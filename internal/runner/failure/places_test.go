@@ -39,11 +39,3 @@ func TestWaitsTellFailuresApart(t *testing.T) {
 	check(simgo.KindLeak, "kv.flush", other("kv.watch"), other("kv.flush"))
 	check(simgo.KindLeak, "crypto/tls.wait", waits("crypto/tls.wait", filepath.ToSlash(library), false))
 }
-
-func TestOldRecordsOfAHangMatch(t *testing.T) {
-	hang := &kernel.Failure{Kind: KindLimit, Check: KindLimit, Message: "any words", Facts: &kernel.Facts{}}
-	const old = "the test has not ended after # of virtual time and timers keep firing"
-	if !finding.SameAfterEdits(finding.Key{Kind: KindLimit, Check: KindLimit, Site: old}, KeyOf(hang)) {
-		t.Errorf("%q does not match %q", old, Signature(hang))
-	}
-}

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/hmdsefi/faultline/artifact"
-	"github.com/hmdsefi/faultline/internal/legacy"
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -34,16 +34,14 @@ func StableSite(f *kernel.Failure) string {
 	case KindDeterminism: // its text depends on where two runs happen to differ
 		return "two runs differ"
 	}
-	if _, functions, ok := strings.Cut(site, legacy.WaitsIn); ok { // the sentence before them is always the same
+	if _, functions, ok := strings.Cut(site, finding.WaitsIn); ok { // the sentence before them is always the same
 		site = functions
 	}
 	return StableFunctions(site)
 }
 
 // EntryText returns [finding.RunEntry.Failure] for a failure of a test.
-func EntryText(test string, f *kernel.Failure) string {
-	return stableText(legacy.InFormerWords(f), test)
-}
+func EntryText(test string, f *kernel.Failure) string { return stableText(f, test) }
 
 // StableText names a failure in one line that unrelated edits do not change.
 func StableText(f *kernel.Failure) string { return strings.ReplaceAll(stableText(f), Separator, ": ") }

@@ -58,6 +58,17 @@ func (o *Search) reportAccepted(test gotest.Test, outcome protocol.Outcome) {
 	}
 }
 
+// nameEntriesOfOtherClass says why the entries for a new failure do not cover it.
+func (o *Search) nameEntriesOfOtherClass(f finding.Finding) {
+	if o.Kind.Accepting {
+		return
+	}
+	for _, entry := range o.Kind.Known.OfOtherClass(f) {
+		_, _ = fmt.Fprintf(o.T.Output(), "faultline: %s has this failure only in another class; faultline test --accept rewrites the entry\n\t%s\n",
+			accepted.FileName, artifact.Visible(entry))
+	}
+}
+
 // metEntries returns the failures that have come up and that entries cover.
 func (o *Search) metEntries() (all []protocol.Excused) {
 	isOfThisRun := func(excuse finding.Excuse) bool { return excuse.Entry == "" }

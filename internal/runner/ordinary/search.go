@@ -160,6 +160,7 @@ func (o *Search) search(first *Result) (outcome protocol.Outcome) {
 			n := times[excuse]
 			if n == 1 {
 				outcome.Findings = append(outcome.Findings, f)
+				o.nameEntriesOfOtherClass(f)
 			}
 			excuse.Confirmed = n > 1
 			o.Kind.Known.Add(excuse)

@@ -15,6 +15,7 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/finding"
+	"github.com/hmdsefi/faultline/internal/migrate"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
@@ -108,6 +109,9 @@ func LoadSchedule(path string) (*fault.Schedule, error) {
 	}
 	if err := s.Validate(); err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	if e := s.Expect; e != nil {
+		e.Site = migrate.Site(e.Kind, e.Site)
 	}
 	return s, nil
 }

@@ -54,5 +54,5 @@ func (*Kind) Near(r pins.Recorded) pins.Neighbors {
 
 // Diagnose implements [driver.Kind].
 func (*Kind) Diagnose(try variant.Try, f *accept.Failed, ledger *accept.Ledger) accept.Cover {
-	return ledger.CoverByFaults(try, f, accept.Terms{})
+	return ledger.CoverByFaults(try, f, true)
 }

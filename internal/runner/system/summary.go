@@ -7,12 +7,10 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/human"
-	"github.com/hmdsefi/faultline/internal/accepted"
 	"github.com/hmdsefi/faultline/internal/actions"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/driver"
 	"github.com/hmdsefi/faultline/internal/runner/env"
-	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/search"
 )
 
@@ -40,12 +38,8 @@ func (k *Kind) HowToFinish(end driver.Ending, left search.Remainder, goal string
 func (k *Kind) Publish(end driver.Ending) {
 	s := k.Sweep
 	s.T.Helper()
-	if lines := k.accepted.BroadLines(); len(lines) > 0 {
-		s.Summary.Warn(run.Remark{
-			Text: fmt.Sprintf("%s has older entries that are broad enough to hide another bug, at line %s; "+
-				"remove them, and run faultline test --accept", accepted.FileName, strings.Join(lines, ", ")),
-			Example: run.Example{Place: accepted.FileName + ":" + lines[0], Replay: s.Test.Command()},
-		})
+	if text := k.accepted.TooBroad(); text != "" && end.HasFailed {
+		s.T.Log("faultline: " + text)
 	}
 	hasDefaultSize := s.HasDefaultSeeds && !s.IsEndless() && s.Env.OwnSeeds() && !s.Env.OnlySites()
 	if hasDefaultSize && !end.HasFailed && s.Summary.Finish == "" {

@@ -36,47 +36,14 @@ func FailureOf(s *script.Scenario, f *judge.Failure) kernel.Failure {
 	}
 	breach.Damage, breach.Deviations = string(damageOf(f)), deviationsOf(f, breach.Fields)
 	breach.Headline = f.Headline
-	addOtherWords(s, breach, f)
-	facts := &kernel.Facts{Breach: breach}
-	// The accepted failures of earlier releases have the first wrong field for these promises.
-	hasReason := f.Promise == judge.AreSerial || f.Promise == judge.IsWhole || f.Promise == judge.CanBeRepeated
-	if hasReason && len(f.Fields) > 0 && !f.HadNoFields {
-		facts.Reason = f.FormerField()
-	}
-	node := cmp.Or(f.Node, system.CustomerNode)
-	return kernel.Failure{Kind: faultline.KindUser, Check: f.Check(), Message: f.Message, Node: node, Stack: f.Crash.Stack, Facts: facts}
-}
-
-// addOtherWords adds the wordings that pins and accepted entries may have for a failure.
-func addOtherWords(s *script.Scenario, breach *kernel.Breach, f *judge.Failure) {
-	breach.Former = formerWords(s, f)
+	breach.Unnamed = reworded(s, f, func(step *script.Step) string { return step.NumberedName })
 	breach.Plain = reworded(s, f, func(step *script.Step) string {
 		request, _, _ := strings.Cut(step.ID, "\n")
 		return request
 	})
-	stored := func(step *script.Step) string { return step.StoredName }
-	numbered := func(step *script.Step) string { return step.NumberedName }
-	breach.Aliases = []*kernel.Failure{reworded(s, f, stored), reworded(s, f, numbered)}
-
-	names := s.Renamer(stored)
-	if breach.Stored = new(kernel.Breach); f.HadNoFields {
-		return
-	}
-	breach.Stored.Outage = names.Replace(breach.Outage)
-	for _, field := range breach.Fields {
-		breach.Stored.Fields = append(breach.Stored.Fields, names.Replace(field))
-	}
-}
-
-// formerWords returns [kernel.Breach.Former].
-func formerWords(s *script.Scenario, f *judge.Failure) *kernel.Failure {
-	former := reworded(s, f, func(step *script.Step) string { return step.FormerName })
-	changes := []string{"loses an effect when it is sent twice at once", "has a second effect when it is repeated"}
-	if len(f.Fields) > 0 {
-		changes = append(changes, f.Fields[0].String(), f.FormerField())
-	}
-	former.Message = strings.NewReplacer(changes...).Replace(former.Message)
-	return former
+	facts := &kernel.Facts{Breach: breach}
+	node := cmp.Or(f.Node, system.CustomerNode)
+	return kernel.Failure{Kind: faultline.KindUser, Check: f.Check(), Message: f.Message, Node: node, Stack: f.Crash.Stack, Facts: facts}
 }
 
 // reworded returns the check and the first line of a failure, with other names for the steps.

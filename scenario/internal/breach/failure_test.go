@@ -9,9 +9,9 @@ import (
 	"github.com/hmdsefi/faultline/scenario/internal/script"
 )
 
-func TestOlderPinsKeepTheirFailure(t *testing.T) {
+func TestPinOutlivesNamedAndAddedSteps(t *testing.T) {
 	step := &script.Step{ID: "POST /pay\nlamp"}
-	step.Name, step.FormerName, step.StoredName = "pay for the lamp", "POST /pay #2", "POST /pay lamp"
+	step.Name, step.NumberedName = "pay for the lamp", "POST /pay #2"
 	got := FailureOf((&script.Scenario{Steps: []*script.Step{step}}), &judge.Failure{
 		Promise: judge.IsSafeToRepeat,
 		Subject: step.Name,
@@ -21,9 +21,9 @@ func TestOlderPinsKeepTheirFailure(t *testing.T) {
 		step, site string
 		want       bool
 	}{
-		{"POST /pay #2", "POST /pay # has # second effect when it is repeated", true},
+		{"POST /pay #2", "POST /pay # loses an effect when it is sent twice at once", true},
 		{"POST /pay", "POST /pay loses an effect when it is sent twice at once", true},
-		{"POST /pay lamp", "", true},
+		{"pay for the lamp", "", true},
 		{"POST /pay desk", "", false},
 	} {
 		pin := &fault.Expect{Kind: got.Kind, Check: c.step + " is safe to repeat", Site: c.site}

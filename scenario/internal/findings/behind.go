@@ -8,32 +8,22 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/accept"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
-	"github.com/hmdsefi/faultline/internal/runner/source"
 	"github.com/hmdsefi/faultline/internal/runner/variant"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
-// Diagnose implements [driver.Kind]. Entries name a finding by its cause. They name faults only for a written check, or
-// if an earlier release has recorded them.
-func (*Kind) Diagnose(try variant.Try, failed *accept.Failed, ledger *accept.Ledger) accept.Cover {
-	broken := failed.Result.Failure
-	terms := accept.Terms{IsOutdated: !isWritten(broken), IsBroad: failure.KeyOf(broken).Breach != nil}
-	if isOfOverlap(broken) {
-		terms.Fitting = fittingRace
+// Diagnose implements [driver.Kind]. Entries name a finding by its cause, and --accept names faults only for a written
+// check. An entry with faults does not say how a promise is broken, so it never covers a breach.
+func (*Kind) Diagnose(try variant.Try, failed *accept.Failed, ledger *accept.Ledger) (cover accept.Cover) {
+	if broken := failed.Result.Failure; failure.KeyOf(broken).Breach == nil {
+		cover = ledger.CoverByFaults(try, failed, isWritten(broken))
 	}
-	cover := ledger.CoverByFaults(try, failed, terms)
 	if !cover.IsAccepted {
 		f := newInquiry(*failed)
 		cover.Behind, cover.IsAccepted = f.coverByCause(try, ledger)
 		cover.IsPass, failed.Diagnosis = true, f.diagnosis()
 	}
 	return cover
-}
-
-// fittingRace returns a test for the entries of an earlier release that cover the race in a recorded run.
-func fittingRace(words finding.RunEntry, full *run.Result) func(signature string) bool {
-	window := windowOf(accessesOf(full.Sim().Records()), source.FileOf)
-	return func(signature string) bool { return words.FitsRace(signature, window) }
 }
 
 // coverByCause finds the cause of the failure, and tries the entries that name causes.
@@ -50,7 +40,8 @@ func (f *inquiry) coverByCause(try variant.Try, ledger *accept.Ledger) (behind [
 	if !f.diagnose(try) || isWritten(f.Result.Failure) {
 		return nil, false
 	}
-	if !ledger.Covers(f.Cause) && !ledger.Covers(f.storedCause()) && !ledger.Add(*f.diagnosis(), f.Result.Failure) {
+	if !ledger.Covers(f.Cause) && !ledger.Add(*f.diagnosis(), f.Result.Failure) {
+		ledger.NoteTooBroad(f.Cause, f.Result.Failure)
 		again := f.excusing(ledger.Fields(f.Cause))
 		return again, again != nil
 	}

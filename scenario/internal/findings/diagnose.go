@@ -8,7 +8,6 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/finding"
-	"github.com/hmdsefi/faultline/internal/legacy"
 	"github.com/hmdsefi/faultline/internal/runner/accept"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/report"
@@ -121,7 +120,6 @@ func symptomsOf(x *run.Result) finding.Cause {
 		c.Outage = stableOutage(b.Outage, source.FileOf)
 	}
 	c.Promise, c.IsLost, c.Fields = b.Promise, b.IsLost, slices.Compact(slices.Sorted(slices.Values(b.Fields)))
-	c.HadNoFields = legacy.HadNoFields(b)
 	c.Deviations = slices.SortedFunc(slices.Values(b.Deviations), func(a, b kernel.Deviation) int {
 		return cmp.Or(cmp.Compare(a.Field, b.Field), cmp.Compare(a.How, b.How))
 	})
@@ -142,20 +140,6 @@ func symptomsOf(x *run.Result) finding.Cause {
 	}
 	for _, job := range x.Scenario.OtherJobs {
 		c.Code = append(c.Code, finding.DueWith+job)
-	}
-	return c
-}
-
-// storedCause returns the cause as older entries have it, such as with their names for steps with equal requests.
-func (f *inquiry) storedCause() finding.Cause {
-	c := f.Cause
-	if b := failure.KeyOf(f.Result.Failure).Breach; b != nil && b.Stored != nil {
-		if !slices.Equal(b.Stored.Fields, b.Fields) {
-			c.Fields = b.Stored.Fields
-		}
-		if c.Outage != "" && b.Stored.Outage != b.Outage {
-			c.Outage = stableOutage(b.Stored.Outage, source.FileOf)
-		}
 	}
 	return c
 }

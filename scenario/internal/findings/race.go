@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/hmdsefi/faultline/internal/finding"
-	"github.com/hmdsefi/faultline/internal/runner/source"
 )
 
 // findRace completes the cause of a race from the accesses of its run.
@@ -144,25 +143,4 @@ func withoutCommonCallers(read, write []string) string {
 		read, write = read[:len(read)-1], write[:len(write)-1]
 	}
 	return fmt.Sprint(read, write)
-}
-
-// windowOf returns the functions of each call from a stale read to its write. It returns nil if their source
-// cannot be read.
-func windowOf(all []access, fileOf func(place string) string) (window [][]string) {
-	for _, stale := range staleWrites(all) {
-		for _, a := range stale {
-			if a.by != stale[0].by {
-				continue
-			}
-			var functions []string
-			for _, place := range a.lines {
-				functions = append(functions, source.FunctionAt(place, fileOf))
-			}
-			if slices.Contains(functions, "") {
-				return nil
-			}
-			window = append(window, functions)
-		}
-	}
-	return window
 }

@@ -139,7 +139,7 @@ func (j *judge) likeNeitherOrder(got *Reading) *Failure {
 	}
 	details += adviceOnEvents(got, nearest)
 	f := j.blameRace("end like neither of their orders" + listAnswers(race) + details)
-	if f.HadNoFields = len(nearest) == 0; f.HadNoFields {
+	if len(nearest) == 0 {
 		nearest = slices.Concat(inOrder, reversed)
 	}
 	return f.about(got, nearest).leaving("leave")

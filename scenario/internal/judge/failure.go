@@ -67,22 +67,12 @@ type Failure struct {
 	Deviations []kernel.Deviation
 
 	Crash Crash // of a run without faults; zero for other failures
-
-	// HadNoFields says that the entries of earlier releases list no fields for this failure.
-	HadNoFields bool
-
-	formerField string
 }
 
 // Crash is what a failed run shows of the program's code. Edits change it, so it is no part of a message.
 type Crash struct {
 	Stack   string // may be empty
 	IsPanic bool
-}
-
-// FormerField returns the text that earlier releases had for the first of its fields.
-func (f *Failure) FormerField() string {
-	return cmp.Or(f.formerField, f.Fields[0].ByPosition().String())
 }
 
 // Check returns the name of the check that has failed.
@@ -110,9 +100,6 @@ func (f *Failure) about(got *Reading, wrong []state.Difference) *Failure {
 			if !slices.Contains(f.Deviations, deviation) {
 				f.Deviations = append(f.Deviations, deviation)
 			}
-		}
-		if f.formerField == "" && d.Field == f.Fields[0] {
-			f.formerField = d.FormerField()
 		}
 		read := slices.IndexFunc(got.Answers, func(a *Answer) bool { return a.Request == d.Field.Read && !a.OK() })
 		if d.IsOutage() && f.Outage == "" && read >= 0 {

@@ -247,7 +247,7 @@ func TestEntryOfASuccessWithoutEffectHasItsFields(t *testing.T) {
 	for entry, want := range map[string]string{
 		race + ` | too-low "bids in GET /"`:  `(?m)^PASS`,
 		race + ` | too-high "bids in GET /"`: `1 (new )?finding in`,
-		race:                                 `(?ms)broad.*^PASS`, // An earlier release has written this entry.
+		race:                                 `(?s)too broad.*faultline test --accept.*faultline.accepted:1: .*FAIL`,
 	} {
 		if output, _ := accepting(t, entry, "bug", "FAULTLINE_SITES=all").CombinedOutput(); !regexp.MustCompile(want).Match(output) {
 			t.Errorf("with the entry %s the test must print %q:\n%s", entry, want, output)

@@ -137,14 +137,3 @@ func TestUploadWithTokenOfForm(t *testing.T) {
 		t.Errorf("the server got %s %v, want %s", got.Body, got, want)
 	}
 }
-
-func TestStoredNamesShowWhereBodiesDiffer(t *testing.T) {
-	s := new(Scenario)
-	for _, amount := range []string{"2", "7"} {
-		s.HTTP("http://app").Step("POST /", `{"warehouse": "north", "article": "lamp", "amount": `+amount+"}")
-	}
-	nameSteps(s.Steps)
-	if got, want := s.Steps[1].StoredName, `POST / …"amount": 7}`; got != want {
-		t.Errorf("the name is %s, want %s", got, want)
-	}
-}

@@ -7,18 +7,12 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
-
-	"github.com/hmdsefi/faultline/human"
 )
 
 // otherNames has the names of a step beside the name that reports show.
 type otherNames struct {
 	givenName    string // see [Step.Named]; may be empty
 	NumberedName string // the request, with a number if an earlier step has the same request
-
-	// Older pins and accepted entries tell equal requests apart by their bodies.
-	FormerName string // has the beginning of the body
-	StoredName string // has the part in which the bodies differ
 }
 
 // Named implements scenario.Step.Named.
@@ -33,7 +27,6 @@ func (s *Step) Named(name string) *Step {
 // nameSteps gives each step an ID and a name of its own. Steps with the same request get numbers.
 // A named step counts too, so naming one step renames no other step.
 func nameSteps(steps []*Step) {
-	addOlderNames(steps)
 	ids, names := Numbering{}, Numbering{}
 	named := map[string]*Step{}
 	for _, step := range steps {
@@ -46,28 +39,9 @@ func nameSteps(steps []*Step) {
 	}
 }
 
-// longestBody is how much of a body the older name of a step has.
-const longestBody = 40
-
-func addOlderNames(steps []*Step) {
-	bodies := map[string][]string{}
-	for _, step := range steps {
-		bodies[step.Name] = append(bodies[step.Name], oneLine(step.body))
-	}
-	storedNames, formerNames := Numbering{}, Numbering{}
-	for _, step := range steps {
-		stored, former := step.Name, step.Name
-		if all, body := bodies[step.Name], oneLine(step.body); len(all) > 1 && step.body != "" {
-			stored += " " + distinctPart(body, all)
-			former += " " + human.Shorten(body, longestBody)
-		}
-		step.StoredName, step.FormerName = storedNames.Next(stored), formerNames.Next(former)
-	}
-}
-
 // IsSubjectOf reports whether the name of a check begins with any name of the step.
 func (s *Step) IsSubjectOf(check string) bool {
-	names := []string{s.Name, s.NumberedName, s.FormerName, s.StoredName}
+	names := []string{s.Name, s.NumberedName}
 	return slices.ContainsFunc(names, func(name string) bool { return strings.HasPrefix(check, name+" ") })
 }
 
@@ -79,28 +53,6 @@ func (s *Scenario) Renamer(nameOf func(*Step) string) *strings.Replacer {
 		changes = append(changes, step.Name, nameOf(step))
 	}
 	return strings.NewReplacer(changes...)
-}
-
-// distinctPart returns the beginning of a body. If another body begins alike, it returns the member where they differ.
-func distinctPart(body string, all []string) string {
-	beginning, common := human.Shorten(body, longestBody), 0
-	for _, other := range all {
-		if other != body && human.Shorten(other, longestBody) == beginning {
-			common = max(common, commonPrefix(body, other))
-		}
-	}
-	if common == 0 {
-		return beginning
-	}
-	start := max(strings.LastIndexAny(body[:common], ",&{")+1, common-longestBody/2)
-	return "…" + human.Shorten(strings.TrimSpace(strings.ToValidUTF8(body[start:], "")), longestBody)
-}
-
-func commonPrefix(a, b string) (length int) {
-	for length < min(len(a), len(b)) && a[length] == b[length] {
-		length++
-	}
-	return length
 }
 
 func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }

@@ -33,10 +33,9 @@ func (s *State) ofOtherSide() *State {
 // comparison compares two states.
 type comparison struct {
 	*operands
-	isQuick     bool  // one difference is enough, and it needs no description
-	isCopy      bool  // the item is an extra copy, so it may have an ID that nobody has saved
-	allowsExtra bool  // a list may have items that the reference lacks
-	cell        *cell // of the reference, if the values are in one
+	isQuick     bool // one difference is enough, and it needs no description
+	isCopy      bool // the item is an extra copy, so it may have an ID that nobody has saved
+	allowsExtra bool // a list may have items that the reference lacks
 }
 
 // operands is two states, and what has been worked out about them so far.
@@ -115,9 +114,6 @@ func (c comparison) diff(f Field, got, want any) (differences []Difference) {
 		return c.diffLists(f, itemsOf(got), itemsOf(want))
 	}
 	for _, s := range union(stepsOf(got), stepsOf(want)) {
-		if row, isBlock := want.(block); isBlock {
-			c.cell = row.at(s)
-		}
 		differences = append(differences, c.diff(f.then(s), childOf(got, s), childOf(want, s))...)
 		if c.isQuick && len(differences) > 0 {
 			break

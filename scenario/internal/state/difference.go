@@ -13,7 +13,6 @@ import (
 type Difference struct {
 	Field     Field
 	got, want any
-	cell      *cell  // that has want; may be nil
 	replica   string // see [Answer.Replica]
 	isOutage  bool
 	varies    bool // some words of the text vary, so no run has the same text again

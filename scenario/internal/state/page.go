@@ -36,9 +36,8 @@ func parsePage(page string) any {
 }
 
 type pageParser struct {
-	open   []element // the page, and then the open blocks and their parents
-	line   strings.Builder
-	before string // the cells that were cut off this line
+	open []element // the page, and then the open blocks and their parents
+	line strings.Builder
 }
 
 type element struct {
@@ -70,11 +69,9 @@ func (p *pageParser) add(t token) {
 		p.open = append(p.open, element{t.name, around.block, around.headings})
 	case (t.name == "td" || t.name == "th") && around.name == "tr":
 		if len(*around.block) <= len(*around.headings) {
-			before := p.before + p.line.String()
 			p.endLine()
-			p.before = before
 		}
-		*around.block = append(*around.block, cell{before: p.before})
+		*around.block = append(*around.block, cell{})
 	}
 	if nonce := t.attributes["nonce"]; nonce != "" && slices.Contains([]string{"script", "style", "link"}, t.name) {
 		t.source = strings.Replace(t.source, nonce, "", 1) // it is random by definition
@@ -145,7 +142,6 @@ func (p *pageParser) endLine() {
 		p.innermost().block.add(parseText(line))
 	}
 	p.line.Reset()
-	p.before = ""
 }
 
 // add appends a line or a block to the last cell.

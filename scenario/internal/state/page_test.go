@@ -59,13 +59,10 @@ func TestPages(t *testing.T) {
 func TestCellsUnderHeadings(t *testing.T) {
 	const head = "<table><thead><tr><th>ID</th><th>Size</th><th>Price</th><th><b>Status</b></th></tr></thead><tbody>"
 	const row = `<tr><td><a href="/%s">%[1]s</a></td><td>3</td><td>%d</td><td class="%s">%[3]s</td></tr>`
-	for layout, c := range map[string]struct{ between, formerPrice string }{
-		"one line":    {"", `"td td … (2)" in R`},
-		"a line each": {"\n", `"td … td" in R`},
-	} {
+	for layout, between := range map[string]string{"one line": "", "a line each": "\n"} {
 		t.Run(layout, func(t *testing.T) {
 			page := func(id string, price int, status string) *State {
-				return on(1, strings.ReplaceAll(head+fmt.Sprintf(row, id, price, status), "</td>", "</td>"+c.between))
+				return on(1, strings.ReplaceAll(head+fmt.Sprintf(row, id, price, status), "</td>", "</td>"+between))
 			}
 			want := page("abc", 5, "done")
 			learned := func(ignored ...string) *Mask {
@@ -77,12 +74,11 @@ func TestCellsUnderHeadings(t *testing.T) {
 			m, got := learned(), page("ghi", 6, "failed")
 			checkDiff(t, m, got, want, costsMore+" "+hasFailed)
 			checkDiff(t, learned("Status"), got, want, costsMore)
-			checkDiff(t, m.Tolerating(Tolerance{Fields: []string{c.formerPrice}}), got, want, hasFailed)
 
 			d := m.Diff(got, want)[1]
 			value, isScalar := d.Got()
-			if d.Field.Name() != "Status" || value != "failed" || !isScalar || d.FormerField() != "an item of R" {
-				t.Errorf("the name is %q, the value %q, and the former field %q", d.Field.Name(), value, d.FormerField())
+			if d.Field.Name() != "Status" || value != "failed" || !isScalar {
+				t.Errorf("the name is %q, and the value %q", d.Field.Name(), value)
 			}
 			allowing := m.Tolerating(Tolerance{Values: []AllowedValue{{"Status", "failed"}}})
 			checkDiff(t, allowing, got, want, costsMore)

@@ -38,8 +38,8 @@ func distinctNames(columns []string) (names []string) {
 	return names
 }
 
-// ByPosition returns the field with the number of its column in place of the name, such as "[].2 in items". Older pins
-// and accepted entries have that text. A [Tolerance] and [NewMask] take both.
+// ByPosition returns the field with the number of its column in place of the name, such as "[].2 in items". A
+// [Tolerance] and [NewMask] take both.
 func (f Field) ByPosition() Field {
 	numbered := Field{Read: f.Read}
 	for _, s := range f.path.steps() {

@@ -43,23 +43,3 @@ func visibleText(value any) string {
 	}
 	return withoutTags(textOf(value))
 }
-
-// formerLabel returns the label that a number of a cell has within the whole line of the page.
-func (c *cell) formerLabel(label string) string {
-	if c == nil || c.before == "" || label == "" || len(c.lines) == 0 {
-		return label
-	}
-	alone, inLine := wordsOf(textOf(c.lines[0])), wordsOf(c.before+textOf(c.lines[0]))
-	if i := slices.IndexFunc(alone, func(w word) bool { return w.label == label }); i >= 0 {
-		return inLine[len(inLine)-len(alone)+i].label
-	}
-	return label
-}
-
-// FormerField returns the text that older pins and accepted entries have for the field. They know neither the names of
-// columns, nor the cells of a row that is on one line.
-func (d Difference) FormerField() string {
-	former := d.Field.ByPosition()
-	former.label = d.cell.formerLabel(former.label)
-	return former.String()
-}

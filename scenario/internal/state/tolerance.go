@@ -80,10 +80,7 @@ func (c comparison) mayRepeat(f Field) bool {
 
 // report returns a difference, unless it is tolerated.
 func (c comparison) report(d Difference) []Difference {
-	d.cell = c.cell
-	fields := c.mask.tolerance.Fields
-	wasLeftOut := d.cell != nil && len(fields) > 0 && slices.Contains(fields, d.FormerField())
-	if t := c.treatmentOf(d.Field); t.isLeftOut || wasLeftOut || t.allows(d.got) {
+	if t := c.treatmentOf(d.Field); t.isLeftOut || t.allows(d.got) {
 		return nil
 	}
 	return []Difference{d}

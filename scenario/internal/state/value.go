@@ -23,7 +23,6 @@ type block []cell
 type cell struct {
 	lines   []any
 	heading string // of its column; may be empty
-	before  string // what the page has before the cell on the same line
 }
 
 // at returns the cell to which a step leads, or nil.

@@ -11,7 +11,6 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/human"
-	"github.com/hmdsefi/faultline/timeline/internal/phrase"
 )
 
 // LateAfter is how long a message must take to be shown as late.
@@ -131,7 +130,7 @@ func answers(response, request artifact.Step) bool {
 	if request.Kind != artifact.StepRequest || response.Kind != artifact.StepResponse || request.Lost {
 		return false
 	}
-	belongs := request.Exchange == response.Exchange && (request.Exchange != 0 || phrase.OldAnswers(response, request))
+	belongs := request.Exchange == response.Exchange && request.Exchange != 0
 	return belongs && time.Duration(response.Time-request.Time) < LateAfter
 }
 

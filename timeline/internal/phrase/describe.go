@@ -1,5 +1,4 @@
-// Package phrase puts single records of a trace into words that are safe to show. It also
-// recovers the facts from the words of older traces.
+// Package phrase puts single records of a trace into words that are safe to show.
 package phrase
 
 import (

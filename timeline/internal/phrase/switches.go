@@ -17,8 +17,11 @@ func Interleaves(r *kernel.Record) bool {
 	return ok && (r.Kind == "go/turns" || r.Kind == "node/boot")
 }
 
-// Switches returns the decisions of the scheduler that a record has, also in an older artifact.
-func Switches(r *kernel.Record) []fact.Switch { return FactOr(fact.Switches, r, oldSwitches) }
+// Switches returns the decisions of the scheduler that a record has.
+func Switches(r *kernel.Record) []fact.Switch {
+	list, _ := fact.Switches.Of(r)
+	return list
+}
 
 // VerbFirst describes the decisions of a record with their goroutines last, so that what is cut off in a narrow
 // column matters least.

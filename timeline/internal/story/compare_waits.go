@@ -22,9 +22,9 @@ func (rn *run) unanswered() []*entry {
 	}
 	list = slices.DeleteFunc(list, func(e *entry) bool {
 		givenUp := rn.node(e.Node).client && e.flow != nil && e.flow.operation && e.flow.answered
-		isOld := e.connection.Dialer == "" // an older trace does not say who has hung up
+		mayHaveHungUp := e.connection.Dialer == "" // its connection is not known
 		hasCrashed := rn.node(e.Node).crashed > e.order
-		return e.Lost || givenUp || isOld || hasCrashed || time.Duration(rn.end()-e.Time) < draw.LateAfter
+		return e.Lost || givenUp || mayHaveHungUp || hasCrashed || time.Duration(rn.end()-e.Time) < draw.LateAfter
 	})
 	slices.SortFunc(list, func(a, b *entry) int { return a.order - b.order })
 	return list

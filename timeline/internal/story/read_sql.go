@@ -24,7 +24,7 @@ type sqlReader struct {
 	transactions recent[messageKey, *transaction]
 }
 
-// sessionKey identifies a session. Older traces do not name sessions, so there each client has one.
+// sessionKey identifies a session. In a trace that names no sessions, each client has one.
 type sessionKey struct{ database, name string }
 
 // session is a connection to a database.
@@ -116,11 +116,7 @@ func (rd *sqlReader) transactionOf(r *kernel.Record, l route, client thread) *tr
 
 func (rd *sqlReader) addStatement(r *kernel.Record, l route, t *transaction, connection fact.Connection) {
 	const maxLocking = 4
-	text := phrase.Attr(r, "brief")
-	if _, ok := r.Get("brief"); !ok {
-		text = phrase.OldStatement(r)
-	}
-	e := rd.traffic.addMessage(r, l, primary, text)
+	e := rd.traffic.addMessage(r, l, primary, phrase.Attr(r, "brief"))
 	client := rd.traffic.writers.get(connection)
 	e.connection, e.goroutine, e.byHandler = connection, client.goroutine, client.byHandler
 	e.serves, e.lines = client.serves, client.lines
@@ -162,7 +158,8 @@ func (rd *sqlReader) readLockWait(r *kernel.Record, t *transaction) {
 	e := t.last
 	e.lock, e.holders, t.mentioned = cmp.Or(phrase.Attr(r, "lock"), "a lock"), nil, true
 	var names []string
-	for _, b := range phrase.FactOr(fact.Blockers, r, phrase.OldBlockers) {
+	blockers, _ := fact.Blockers.Of(r)
+	for _, b := range blockers {
 		if session := rd.sessions[sessionKey{r.Node, b.Name}]; session != nil {
 			e.holders = append(e.holders, session)
 		}

@@ -28,7 +28,6 @@ type trafficReader struct {
 	asked   recent[onConnection, *entry]    // requests, by exchange
 	writers recent[fact.Connection, thread] // who has written the dialer's latest packet
 	dials   map[route]bool                  // links on which connections were asked for
-	old     oldTraffic
 }
 
 // route is one direction of a link.
@@ -107,7 +106,7 @@ func (rd *trafficReader) send(r *kernel.Record, l route) []*entry {
 	if !fact.IsPacket(r) {
 		return []*entry{rd.sendMessage(r, l)}
 	}
-	packet := phrase.FactOr(fact.Sent, r, rd.oldPacket)
+	packet, _ := fact.Sent.Of(r)
 	defer rd.actAs(r, packet.Writer, packet.For)()
 	rd.now.lines = packet.Lines
 	if packet.Dialer == r.Node {

@@ -34,7 +34,6 @@ type Verdict struct {
 	frequency finding.Frequency // of a failure whose class does not say how often it occurs
 	switches  string            // see finding.Finding.Switches
 	pacer     string            // see finding.Finding.Pacer
-	former    finding.Class     // see finding.Finding.Former
 	stuck     runtime.Frame     // where a goroutine waits forever, if that has failed a check
 
 	countsEnding bool // see countsEndingGoroutine
@@ -81,7 +80,6 @@ func Classify(try variant.Try, x *run.Result, f *kernel.Failure) Verdict {
 			Class:        finding.Order,
 			Why:          "TestMain fails if it counts a goroutine that has returned, but has not exited yet",
 			Note:         "no code can wait for that exit, so repeat the count for a short time",
-			former:       finding.Timing,
 			countsEnding: true,
 		}
 	}
@@ -126,7 +124,7 @@ func countsEndingGoroutine(try variant.Try, system *run.System) bool {
 
 // classifyByKind returns the verdict on a deadlock, a leak or a hang.
 func classifyByKind(try variant.Try, x *run.Result, f *kernel.Failure) Verdict {
-	v := Verdict{Class: ClassOfKind(f), frequency: frequencyOf(try, f), former: formerOfKind(f)}
+	v := Verdict{Class: ClassOfKind(f), frequency: frequencyOf(try, f)}
 	if v.Class != finding.Hang && v.frequency == finding.Rarely && x.Sim().Level() == kernel.LevelFull {
 		v.pacer = pacerOf(x.System)
 		if short := neededStalls(try, x); short != nil {
@@ -140,14 +138,6 @@ func classifyByKind(try variant.Try, x *run.Result, f *kernel.Failure) Verdict {
 		v.pacer = cmp.Or(v.pacer, x.System.Words.PacerOf(places[0].Function)) // a sleeper has missed the last tick
 	}
 	return v
-}
-
-// formerOfKind returns the class that files of accepted failures can have for a failure in place of [ClassOfKind], or "".
-func formerOfKind(f *kernel.Failure) finding.Class {
-	if f.Kind == simgo.KindDeadlock && ClassOfKind(f) == finding.Leak {
-		return finding.Deadlock
-	}
-	return ""
 }
 
 // neededStalls returns the schedule of a recorded run with its stalls as short as they can be. It returns nil if the

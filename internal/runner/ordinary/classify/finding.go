@@ -32,7 +32,6 @@ func FindingOf(f *kernel.Failure, v Verdict) finding.Finding {
 		IsTestFlaw: failure.LogsLate(f) || v.countsEnding,
 		Switches:   v.switches,
 		Pacer:      v.pacer,
-		Former:     v.former,
 		Delay:      v.Delay,
 		Timer:      v.Timer,
 		Indistinct: whyIndistinct(f),

@@ -58,6 +58,16 @@ func IsWanted(wanted *protocol.Failure, found finding.Finding) bool {
 // Empty reports whether no failure is known.
 func (k *Known) Empty() bool { return k == nil || len(k.excuses) == 0 && k.wanted == nil }
 
+// OfOtherClass returns the entries that would cover a failure if they had its class.
+func (k *Known) OfOtherClass(found finding.Finding) (entries []string) {
+	for _, e := range k.excuses {
+		if e.Entry != "" && finding.HasOtherClass(e, found) {
+			entries = append(entries, e.Entry)
+		}
+	}
+	return entries
+}
+
 // Met returns the known failures that have come up.
 func (k *Known) Met() []protocol.Excused { return k.met }
 
@@ -148,7 +158,8 @@ func (k *Known) doubts(c run.Config, x *run.Result) bool {
 	}
 	choices := recording(c).Replay.Choices
 	i := slices.IndexFunc(choices, simgo.IsStall)
-	if i < 0 || k.checkedStalls[choices[i].Of] || !slices.ContainsFunc(k.excuses, finding.Excuse.IsOnlyForTiming) {
+	isForTiming := func(e finding.Excuse) bool { return e.Class == finding.Timing }
+	if i < 0 || k.checkedStalls[choices[i].Of] || !slices.ContainsFunc(k.excuses, isForTiming) {
 		return false
 	}
 	if k.checkedStalls == nil {
@@ -192,7 +203,7 @@ func (k *Known) judge(try variant.Try, c run.Config, x *run.Result) (covered boo
 	if len(fitting) > 0 {
 		for _, v := range k.possibleVerdicts(k.Isolate(try, f), c, x, fitting) {
 			for _, e := range fitting {
-				if e.Allows(v.Class, v.former, v.frequency) {
+				if e.Allows(v.Class, v.frequency) {
 					k.meet(f, v, e)
 					covered = true
 				}
@@ -224,7 +235,7 @@ func (k *Known) possibleVerdicts(try variant.Try, c run.Config, x *run.Result, f
 	f := x.Failure
 	switch class := ClassOfKind(f); {
 	case class != "" && slices.ContainsFunc(fitting, finding.Excuse.IsForEverySchedule): // no run could change the result
-		return []Verdict{{Class: class, frequency: finding.Always, former: formerOfKind(f)}}
+		return []Verdict{{Class: class, frequency: finding.Always}}
 	case class != "":
 		return []Verdict{Classify(try, x, f)}
 	case variant.Replay(try, &fault.Schedule{}).Failure != nil:

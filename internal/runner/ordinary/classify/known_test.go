@@ -1,6 +1,7 @@
 package classify
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/hmdsefi/faultline/internal/accepted"
@@ -56,10 +57,10 @@ func TestEntryHidesNoOtherFailure(t *testing.T) {
 	}
 }
 
-func TestEntriesOutliveACorrectedClass(t *testing.T) {
+func TestEntryOfAnotherClassIsNamed(t *testing.T) {
 	for name, c := range map[string]struct {
-		test   fakeTest
-		former finding.Class
+		test  fakeTest
+		class finding.Class
 	}{
 		"race with a timer":    {overtakenBy(codesTimer), finding.Timing},
 		"race with I/O":        {fakeTest{fails: ifOvertaken}, finding.Timing},
@@ -68,14 +69,20 @@ func TestEntriesOutliveACorrectedClass(t *testing.T) {
 		"rarely behind a leak": {fakeTest{fails: ifSwitched, failure: behindLeak}, finding.Deadlock},
 	} {
 		found, _ := c.test.search(new(Known))
-		if !passesWith(t, c.test, c.former, found.Signature) {
-			t.Errorf("%s: an entry with the class %q does not cover it", name, c.former)
+		if passesWith(t, c.test, c.class, found.Signature) {
+			t.Errorf("%s: an entry with the class %q covers it", name, c.class)
+		}
+		var known Known
+		known.Add(finding.Excuse{Class: c.class, Signature: found.Signature, Entry: "this one"})
+		known.Add(finding.Excuse{Class: c.class, Signature: "TestOther | it is wrong", Entry: "another one"})
+		if got := known.OfOtherClass(found); !slices.Equal(got, []string{"this one"}) {
+			t.Errorf("%s: the entries of another class are %q", name, got)
 		}
 	}
 }
 
 // Such an entry does not say how often its failure occurs.
-func TestEntriesOfVersion1(t *testing.T) {
+func TestBriefEntries(t *testing.T) {
 	const check, waits = "TestPool | it is wrong", " | pool.Get"
 	silent := fakeTest{fails: always, failure: failedCheck(finding.NoMessage)}
 	for name, c := range map[string]struct {

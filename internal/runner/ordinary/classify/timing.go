@@ -25,7 +25,7 @@ func classifyStalls(try variant.Try, x *run.Result, f *kernel.Failure, short *fa
 		return Verdict{Class: finding.Unclassified}
 	}
 	timer := decisiveTimer(seen.Overtakers)
-	race := Verdict{Class: finding.Order, Delay: v.Delay, former: finding.Timing, stuck: seen.Tally.Stuck}
+	race := Verdict{Class: finding.Order, Delay: v.Delay, stuck: seen.Tally.Stuck}
 	switch {
 	case race.stuck.File != "":
 		race.Class = finding.Deadlock
