@@ -91,11 +91,14 @@ func failoverScenarios() map[string]scenario {
 		w.Faults(fault.Rules{{Kind: fault.Pause, Every: 20 * time.Second, For: fault.Span{Min: time.Second, Max: 2 * time.Second}, Target: fault.Target{Group: "servers"}}})
 	}
 	longOutages := func(w *World) { w.Faults(fault.LongOutages().Only(fault.Pause)) }
+	expected := standbyPair(patience, false, pauses)
+	expected.expect = "one primary"
 	return map[string]scenario{
-		"failover-split":   standbyPair(patience, false, pauses),
-		"failover-correct": standbyPair(patience, true, pauses),
-		"failover-limited": standbyPair(patience, false, shortPauses),
-		"failover-long":    standbyPair(time.Minute-time.Second, false, longOutages),
+		"failover-expected": expected,
+		"failover-split":    standbyPair(patience, false, pauses),
+		"failover-correct":  standbyPair(patience, true, pauses),
+		"failover-limited":  standbyPair(patience, false, shortPauses),
+		"failover-long":     standbyPair(time.Minute-time.Second, false, longOutages),
 		"failover-asks": standbyPair(patience, true, func(w *World) {
 			w.QuietAt()
 			longOutages(w)
@@ -156,6 +159,21 @@ func TestFailoverOutlastsTheTimeout(t *testing.T) {
 	failure := regexp.MustCompile(`"one primary" failed at .*`)
 	if got, want := failure.FindString(again.text), failure.FindString(o.text); got == "" || !strings.HasPrefix(want, got) && !strings.HasPrefix(got, want) {
 		t.Errorf("the replay says %q, want %q", got, want)
+	}
+}
+
+func TestExpectFailureSearchesFailovers(t *testing.T) {
+	o := runScenario(t, "failover-expected")
+	if o.wants(t, `"one primary" fails in the search of failovers`, ":failover."); o.failed {
+		t.Errorf("the planted bug is not found:\n%s", o.text)
+	}
+}
+
+// TestMistypedFailoverIsRefused: a run with other faults than its name says could pass.
+func TestMistypedFailoverIsRefused(t *testing.T) {
+	o := runScenario(t, "failover-split", "FAULTLINE_SEED=0x1:failover.7200.14_cut.0.3100000")
+	if o.wants(t, `FAULTLINE_SEED: "failover.7200.14_cut.0.3100000" names no run of this test`, "(failovers)"); !o.failed {
+		t.Errorf("the test passes:\n%s", o.text)
 	}
 }
 

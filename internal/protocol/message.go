@@ -58,8 +58,8 @@ const (
 	ProgramsSkipped MessageKind = "programs-skipped"
 	// ChildCrashed says that the process with the simulated runtime has left no result. The body says how it ended.
 	ChildCrashed MessageKind = "child-crashed"
-	// SitesSearched says that the search of call sites is over. The body is a line for people.
-	SitesSearched MessageKind = "sites-searched"
+	// SearchEnded says that a systematic search is over. The body is a [SearchAccount] as JSON.
+	SearchEnded MessageKind = "search-ended"
 	// DiskFull says that results or an artifact could not be written to the real disk. The body is the error.
 	DiskFull MessageKind = "disk-full"
 )

@@ -43,6 +43,16 @@ type Result struct {
 	FewerFaults bool `json:"fewer_faults,omitempty"`
 
 	HasSites bool `json:"has_sites,omitempty"` // the test has ordinary programs and rules for faults at their calls
+	// HasBatches says that the test has a search without an end, of which FAULTLINE_BATCH selects a part.
+	HasBatches bool `json:"has_batches,omitempty"`
+}
+
+// SearchAccount is what a systematic search has done in one process.
+type SearchAccount struct {
+	Test   string // full name
+	Search string // such as "call sites"
+	Runs   int
+	Result string // a line for people; may be empty
 }
 
 // Name returns the run as FAULTLINE_SEED takes it.

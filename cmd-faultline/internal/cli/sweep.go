@@ -4,9 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"os/signal"
 	"runtime"
+	"slices"
 	"syscall"
 	"time"
 
@@ -188,6 +190,7 @@ type sweptTestJSON struct {
 	Unmet    []string             `json:"unmet,omitempty"`
 	Error    string               `json:"error,omitempty"`
 	Spent    time.Duration        `json:"spent"`
+	Searched map[string]int       `json:"searched,omitempty"` // runs of this sweep, by search
 }
 
 // chanceSeeds is the number of next seeds that the chance of a new failure is told for.
@@ -198,7 +201,7 @@ func newSweepJSON(s sweep.Status, all []findings.Finding) sweepJSON {
 	r := sweepJSON{Seeds: s.Seeds, Virtual: s.Virtual, Took: s.Took, Tests: []sweptTestJSON{}, Findings: []findingJSON{}}
 	r.Estimate, r.Bound = s.Chance(chanceSeeds)
 	for _, t := range s.Tests {
-		one := sweptTestJSON{Package: t.Package, Test: t.Name, Revision: t.Revision, Total: t.Seeds, Virtual: t.Virtual, Spent: t.Spent}
+		one := sweptTestJSON{Package: t.Package, Test: t.Name, Revision: t.Revision, Total: t.Seeds, Virtual: t.Virtual, Spent: t.Spent, Searched: t.Searched}
 		for _, p := range t.Unmet {
 			one.Unmet = append(one.Unmet, fmt.Sprintf("%s %q", p.Kind, p.Name))
 		}
@@ -243,6 +246,9 @@ func (s *session) printSweep(out *lines, r sweepJSON, interrupted bool) {
 	out.print(fmt.Sprintf("%s in %v, %s of virtual time. %s.", count(r.Seeds, "seed"), r.Took.Round(time.Second), hours(r.Virtual), chance(r.Estimate, r.Bound)))
 	for _, t := range r.Tests {
 		out.print(fmt.Sprintf("\n%s of %s: %s in this version", artifact.Visible(t.Test), t.Package, count(t.Total, "seed")))
+		for _, search := range slices.Sorted(maps.Keys(t.Searched)) {
+			out.print(fmt.Sprintf("    %s: %s in this sweep", artifact.Visible(search), count(int64(t.Searched[search]), "run")))
+		}
 		for _, p := range t.Unmet {
 			out.print("    never met: ", artifact.Visible(p))
 		}

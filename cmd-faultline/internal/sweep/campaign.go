@@ -61,7 +61,9 @@ type target struct {
 	broken error           // why it is not run any more
 	begun  bool            // this campaign has handed out a part of it
 
-	sitesDue bool // its call sites have yet to be searched
+	sitesDue   bool           // its call sites have yet to be searched
+	hasBatches bool           // some seed has shown that
+	searched   map[string]int // counts the runs of this campaign for each systematic search
 }
 
 // Run runs the campaign until its end, or that of the context. What it has found so far is in
@@ -356,8 +358,15 @@ func (c *Campaign) save(t *target, o outcome) ([]findings.Finding, error) {
 	if err := o.err(); err != nil {
 		t.broken = err
 	}
+	t.hasBatches = t.hasBatches || o.HasBatches
+	for _, s := range o.Searched {
+		t.searched[s.Search] += s.Runs
+	}
 	if r.Len() == 0 && len(r.Failures) == 0 {
 		return nil, nil
+	}
+	if r.Len() == 0 { // its failures are those of a search
+		r.Part = findings.Part{}
 	}
 	found, err := c.File.Save(t.test, r)
 	if err != nil {
@@ -452,7 +461,7 @@ func (c *Campaign) take(ctx context.Context) (*target, job) {
 	next.begun = true
 	next.spent += time.Millisecond // so that others have their turn until it is known
 	next.taken = with(next.taken, part)
-	return next, job{Part: &part, Twice: twice}
+	return next, job{Part: &part, Twice: twice, HasBatches: next.hasBatches}
 }
 
 // partLength returns how many seeds take partTime.

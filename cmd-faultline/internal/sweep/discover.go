@@ -29,8 +29,8 @@ func (c *Campaign) discover(ctx context.Context, b *Binary, place string) error 
 		}
 	}
 	for _, name := range seeded {
-		hasSites := slices.ContainsFunc(p.lines, func(l protocol.Result) bool { return l.Test == name && l.HasSites })
-		if err := c.addTarget(b, name, hasSites, nil); err != nil {
+		own := slices.DeleteFunc(slices.Clone(p.lines), func(l protocol.Result) bool { return l.Test != name })
+		if err := c.addTarget(b, name, own, nil); err != nil {
 			return err
 		}
 	}
@@ -78,13 +78,17 @@ func (c *Campaign) addIfFailing(ctx context.Context, b *Binary, name string) err
 	if !hasFailed || len(unexplained([]string{name}, p.lines)) == 0 {
 		return nil
 	}
-	return c.addTarget(b, name, false, fmt.Errorf("%s of %s fails, but not in a seed; fix it, or leave it out with --run\n%s", name, b.Package, strings.TrimSpace(p.output)))
+	return c.addTarget(b, name, nil, fmt.Errorf("%s of %s fails, but not in a seed; fix it, or leave it out with --run\n%s", name, b.Package, strings.TrimSpace(p.output)))
 }
 
-// addTarget adds a test of a binary. broken, unless nil, says why it cannot be run.
-func (c *Campaign) addTarget(b *Binary, name string, hasSites bool, broken error) error {
+// addTarget adds a test of a binary. lines has the results of its first seed. broken, unless nil, says why it cannot be run.
+func (c *Campaign) addTarget(b *Binary, name string, lines []protocol.Result, broken error) error {
 	t := &target{test: findings.Test{Package: b.Package, Name: name, Code: b.Code, Revision: b.Revision}, binary: b, broken: broken}
-	t.sitesDue = hasSites && (c.Seeds == 0 || c.Seeds >= leastSeedsForSites)
+	t.searched = map[string]int{}
+	for _, l := range lines {
+		t.sitesDue = t.sitesDue || l.HasSites && (c.Seeds == 0 || c.Seeds >= leastSeedsForSearches)
+		t.hasBatches = t.hasBatches || l.HasBatches
+	}
 	err := c.File.AddTest(&t.test)
 	if err == nil {
 		t.taken, err = c.File.Done(t.test)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/findings"
+	"github.com/hmdsefi/faultline/internal/protocol"
 )
 
 // job is what a worker is to do. One of Part, Sites, Check and Shrink is set.
@@ -23,18 +24,22 @@ type job struct {
 	Sites  *sitesJob         `json:",omitempty"`
 	Check  *findings.Finding `json:",omitempty"` // is it still there?
 	Shrink *findings.Finding `json:",omitempty"` // leave a shrunk schedule and an artifact
+
+	HasBatches bool `json:",omitempty"` // the test is known to have them
 }
 
 // outcome is what has come of a job.
 type outcome struct {
-	Result   findings.Result
-	Took     time.Duration // real time
-	There    bool
-	Schedule []byte
-	Artifact []byte   // packed directory
-	Paths    paths    // that the artifact names
-	Error    string   // why the test cannot be run
-	Notes    []string // trouble that the job recovered from
+	Result     findings.Result
+	Took       time.Duration // real time
+	Searched   []protocol.SearchAccount
+	HasBatches bool // a seed has shown that
+	There      bool
+	Schedule   []byte
+	Artifact   []byte   // packed directory
+	Paths      paths    // that the artifact names
+	Error      string   // why the test cannot be run
+	Notes      []string // trouble that the job recovered from
 }
 
 // paths are directories of one machine.
@@ -77,7 +82,7 @@ func (j *job) perform(ctx context.Context, b *Binary) (o outcome, err error) {
 	began := time.Now()
 	switch {
 	case j.Part != nil:
-		o.Result, err = RunPart(ctx, b, j.Test, *j.Part, func(text string) { o.Notes = append(o.Notes, text) }, twiceIf(j.Twice)...)
+		err = o.runPart(ctx, b, j)
 	case j.Sites != nil:
 		err = o.searchSites(ctx, b, j)
 	case j.Check != nil:

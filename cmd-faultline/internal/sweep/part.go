@@ -11,17 +11,24 @@ import (
 	"github.com/hmdsefi/faultline/internal/protocol"
 )
 
-// RunPart runs a part of a test's list of seeds. If the context ends, the result is that of the
+// RunPart runs a part of a test's list of seeds, without their batches. If the context ends, the result is that of the
 // seeds before. An error means that the test cannot be run; the result still holds.
 // say gets a line for each crash that does not happen again. vars are added to the environment.
 func RunPart(ctx context.Context, b *Binary, t findings.Test, part findings.Part, say func(string), vars ...string) (findings.Result, error) {
+	r := newResult(t, part.First)
+	err := r.runSeeds(ctx, b, part.After, say, vars...)
+	return r.Result, err
+}
+
+// runSeeds is [RunPart] for the seeds from the end of a result up to an index.
+func (r *result) runSeeds(ctx context.Context, b *Binary, after int64, say func(string), vars ...string) error {
 	// Each failure ends its process, because a test that has failed cannot detect another t.Error or data race.
 	vars = append([]string{"FAULTLINE_ARTIFACTS=off", "FAULTLINE_SHRINK=off", "FAULTLINE_KEEP_GOING=0"}, vars...)
-	r := &result{test: t, Result: findings.Result{Part: findings.Part{First: part.First, After: part.First}}}
+	t := r.test
 	again := false // the next seed has ended a process
 	crashed := ""  // what to say if the next seed gets a result after all
-	for r.After < part.After && ctx.Err() == nil {
-		p, err := run(ctx, b, t.Name, append(vars, fmt.Sprint("FAULTLINE_FROM=", r.After), fmt.Sprint("FAULTLINE_SEEDS=", part.After-r.After))...)
+	for r.After < after && ctx.Err() == nil {
+		p, err := run(ctx, b, t.Name, append(vars, fmt.Sprint("FAULTLINE_FROM=", r.After), fmt.Sprint("FAULTLINE_SEEDS=", after-r.After))...)
 		if p != nil {
 			r.add(p)
 			if crashed != "" && len(p.lines) > 0 {
@@ -30,15 +37,16 @@ func RunPart(ctx context.Context, b *Binary, t findings.Test, part findings.Part
 			crashed = r.crashNote(p)
 		}
 		if err != nil {
-			return r.Result, err
+			return err
 		}
-		if r.After > part.After {
-			return findings.Result{Part: findings.Part{First: part.First, After: part.First}},
-				fmt.Errorf("%s of %s ran %d seeds more than it was asked for; give each call of faultline.Run a t.Run of its own, and use the same version of faultline for the module and this command",
-					t.Name, t.Package, r.After-part.After)
+		if r.After > after {
+			extra := r.After - after
+			*r = *newResult(t, r.First)
+			return fmt.Errorf("%s of %s ran %d seeds more than it was asked for; give each call of faultline.Run a t.Run of its own, and use the same version of faultline for the module and this command",
+				t.Name, t.Package, extra)
 		}
 		switch {
-		case p.state == nil || r.After == part.After || stopped(ctx, p):
+		case p.state == nil || r.After == after || stopped(ctx, p):
 		case len(p.lines) > 0: // a new process goes on behind a seed that fails, or from one that may end it
 			again = false
 		case !again:
@@ -47,10 +55,10 @@ func RunPart(ctx context.Context, b *Binary, t findings.Test, part findings.Part
 			r.addCrash(p)
 			again, crashed = false, ""
 		default:
-			return r.Result, fmt.Errorf("%s of %s does not run its seeds:\n%s", t.Name, t.Package, strings.TrimSpace(p.output))
+			return fmt.Errorf("%s of %s does not run its seeds:\n%s", t.Name, t.Package, strings.TrimSpace(p.output))
 		}
 	}
-	return r.Result, nil
+	return nil
 }
 
 // stopped reports whether a process has ended because the sweep is to end. A terminal sends an
@@ -70,11 +78,18 @@ func stopped(ctx context.Context, p *process) bool {
 // result adds up what processes have shown of a part.
 type result struct {
 	findings.Result
-	test findings.Test
+	test       findings.Test
+	hasBatches bool // a seed has shown that
+}
+
+// newResult returns a result without seeds, which begins at an index.
+func newResult(t findings.Test, first int64) *result {
+	return &result{test: t, Result: findings.Result{Part: findings.Part{First: first, After: first}}}
 }
 
 func (r *result) add(p *process) {
 	for _, l := range p.lines {
+		r.hasBatches = r.hasBatches || l.HasBatches
 		r.Virtual += findings.VirtualTime(l.TimeNs)
 		if l.Result != "pass" {
 			r.addFailure(failureOf(l, l.Seed))

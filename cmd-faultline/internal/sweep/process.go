@@ -2,6 +2,7 @@ package sweep
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -25,7 +26,7 @@ type process struct {
 	output    string // the end of what it printed
 	lastWords string // the same up to a crash
 	crashed   string // see crash
-	sites     string // what its search of call sites has covered
+	searched  []protocol.SearchAccount
 	state     *os.ProcessState
 }
 
@@ -36,6 +37,7 @@ func run(ctx context.Context, b *Binary, test string, vars ...string) (*process,
 	if p != nil {
 		p.lines = slices.DeleteFunc(p.lines, func(l protocol.Result) bool { return l.Test != test })
 		p.coverage = slices.DeleteFunc(p.coverage, func(c artifact.Coverage) bool { return c.Test != test })
+		p.searched = slices.DeleteFunc(p.searched, func(s protocol.SearchAccount) bool { return s.Test != test })
 	}
 	return p, err
 }
@@ -91,7 +93,12 @@ func runProcess(ctx context.Context, b *Binary, pattern string, w *watch, vars .
 		p.coverage, _ = artifact.ReadCoverage(f, coverage) // a process that was killed has not written it all
 		_ = f.Close()
 	}
-	p.sites, _ = out.Notice(protocol.SitesSearched)
+	for _, body := range out.Notices(protocol.SearchEnded) {
+		var s protocol.SearchAccount
+		if json.Unmarshal([]byte(body), &s) == nil { // a process that was killed may have written only a part
+			p.searched = append(p.searched, s)
+		}
+	}
 	if cause, full := out.Notice(protocol.DiskFull); full {
 		return p, fullDiskError(cause)
 	}

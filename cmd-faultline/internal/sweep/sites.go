@@ -14,8 +14,8 @@ type sitesJob struct {
 	For time.Duration // real time, in which it goes on to other calls of each site; 0 for one call of each site
 }
 
-// leastSeedsForSites is the size of the smallest sweep that searches call sites, as under go test.
-const leastSeedsForSites = 20
+// leastSeedsForSearches is the size of the smallest sweep that gets systematic searches, as under go test.
+const leastSeedsForSearches = 20
 
 // newSitesJob gives the searches of all tests up to half of the campaign's time.
 func (c *Campaign) newSitesJob() *sitesJob {
@@ -35,7 +35,7 @@ func (c *Campaign) searchSites(ctx context.Context, t *target, j job) (found []f
 
 // searchSites runs the search in one process. Its result has failures, but no seeds.
 func (o *outcome) searchSites(ctx context.Context, b *Binary, j *job) error {
-	vars := []string{"FAULTLINE_ARTIFACTS=off", "FAULTLINE_SHRINK=off", "FAULTLINE_KEEP_GOING=1"}
+	vars := searchVariables()
 	if j.Sites.For > 0 {
 		vars = append(vars, "FAULTLINE_SITES=every-call", fmt.Sprint("FAULTLINE_FOR=", j.Sites.For))
 	} else {
@@ -45,17 +45,31 @@ func (o *outcome) searchSites(ctx context.Context, b *Binary, j *job) error {
 	if err != nil || p.state == nil {
 		return err
 	}
-	r := &result{test: j.Test}
+	r := newResult(j.Test, 0)
+	r.addSearchFailures(p)
+	o.Result, o.Searched = r.Result, p.searched
+	if p.crash() != "" && !stopped(ctx, p) {
+		return fmt.Errorf("the process of %s %s in the search of call sites; FAULTLINE_SITES=all repeats it\n%s",
+			j.Test.Name, p.crash(), p.output)
+	}
+	var covered string
+	for _, s := range p.searched {
+		covered = cmp.Or(covered, s.Result)
+	}
+	o.Notes = append(o.Notes, j.Test.Name+": "+cmp.Or(covered, "the search of call sites has not finished"))
+	return nil
+}
+
+// searchVariables returns the variables of a process that makes a systematic search.
+func searchVariables() []string {
+	return []string{"FAULTLINE_ARTIFACTS=off", "FAULTLINE_SHRINK=off", "FAULTLINE_KEEP_GOING=1"}
+}
+
+// addSearchFailures adds the failures of such a process.
+func (r *result) addSearchFailures(p *process) {
 	for _, l := range p.lines {
 		if l.Result != "pass" && l.Guided != "" { // pins and plain seeds have no further name
 			r.addFailure(failureOf(l, l.Name()))
 		}
 	}
-	o.Result = r.Result
-	if p.crash() != "" && !stopped(ctx, p) {
-		return fmt.Errorf("the process of %s %s in the search of call sites; FAULTLINE_SITES=all repeats it\n%s",
-			j.Test.Name, p.crash(), p.output)
-	}
-	o.Notes = append(o.Notes, j.Test.Name+": "+cmp.Or(p.sites, "the search of call sites has not finished"))
-	return nil
 }

@@ -18,13 +18,13 @@ func TestSweepSearchesCallSites(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := campaign(t, filepath.Join(t.TempDir(), "f.db"), Options{Seeds: leastSeedsForSites})
+	c := campaign(t, filepath.Join(t.TempDir(), "f.db"), Options{Seeds: leastSeedsForSearches})
 	if err := c.Run(t.Context(), binaries); err != nil {
 		t.Fatal(err)
 	}
 	s := status(t, c)
-	if s.Seeds != leastSeedsForSites || len(s.News) != 1 {
-		t.Fatalf("the sweep has run %d seeds, with the findings %+v; want %d and one", s.Seeds, s.News, leastSeedsForSites)
+	if s.Seeds != leastSeedsForSearches || len(s.News) != 1 {
+		t.Fatalf("the sweep has run %d seeds, with the findings %+v; want %d and one", s.Seeds, s.News, leastSeedsForSearches)
 	}
 	if f := s.News[0]; f.Check != "the settings are whole" || !strings.Contains(f.First, ":calls:kill") {
 		t.Errorf("the check %q has failed in the run %s, want a kill at a call site", f.Check, f.First)

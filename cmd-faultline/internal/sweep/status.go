@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -21,8 +22,9 @@ type Status struct {
 type TestStatus struct {
 	findings.Test
 	findings.Totals
-	Broken error         // why it is not run any more
-	Spent  time.Duration // real time of its processes in this campaign
+	Broken   error          // why it is not run any more
+	Spent    time.Duration  // real time of its processes in this campaign
+	Searched map[string]int // counts the runs of this campaign for each systematic search
 }
 
 // Status returns how far the campaign has come.
@@ -35,7 +37,7 @@ func (c *Campaign) Status() (Status, error) {
 		if err != nil {
 			return s, err
 		}
-		s.Tests = append(s.Tests, TestStatus{Test: t.test, Totals: sum, Broken: t.broken, Spent: t.spent})
+		s.Tests = append(s.Tests, TestStatus{Test: t.test, Totals: sum, Broken: t.broken, Spent: t.spent, Searched: maps.Clone(t.searched)})
 	}
 	return s, nil
 }

@@ -34,12 +34,20 @@ func (o *Output) Write(p []byte) (int, error) {
 	return o.reader.Write(p)
 }
 
-// Notice returns the body of the first notice of a kind.
-func (o *Output) Notice(kind protocol.MessageKind) (body string, ok bool) {
+// Notices returns the bodies of the notices of a kind.
+func (o *Output) Notices(kind protocol.MessageKind) (bodies []string) {
 	for _, m := range o.notices {
 		if m.Kind == kind {
-			return m.Body, true
+			bodies = append(bodies, m.Body)
 		}
+	}
+	return bodies
+}
+
+// Notice returns the first of those.
+func (o *Output) Notice(kind protocol.MessageKind) (body string, ok bool) {
+	if bodies := o.Notices(kind); len(bodies) > 0 {
+		return bodies[0], true
 	}
 	return "", false
 }

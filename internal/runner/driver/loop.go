@@ -129,6 +129,7 @@ func (l *loop) attempt(t *testing.T, r *search.Run) *attempt {
 		cpu = cputime.Used() - used
 	}
 	l.sweep.runs++
+	l.sweep.hasBatches = l.sweep.hasBatches || l.policy.Searches.HasEndless(a.outcome.Fitting)
 	l.Summary.Longest = max(l.Summary.Longest, a.took)
 	if l.isWatched(r) {
 		l.search.Watchdog.charge(cpu, l.sweep.runs)

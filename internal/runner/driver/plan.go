@@ -120,6 +120,11 @@ func (p *planner) listJobs() (jobs, error) {
 		return jobs{enumerates: true, baseSeed: p.Options.BaseSeed}, nil
 	case e.Run != nil:
 		return jobs{seeds: 1, run: func(int) artifact.Run { return *e.Run }}, nil
+	case e.Batch != nil && len(p.policy.Searches) == 0:
+		p.T.Skipf("faultline: %sBATCH asks for a search that this test lacks", env.Prefix)
+	case e.Batch != nil:
+		from := Seeds(p.Test.Name, p.Options.BaseSeed)
+		return jobs{enumerates: true, run: func(i int) artifact.Run { return artifact.Run{Seed: from.At(uint64(i))} }}, nil
 	case e.SeedList != nil:
 		first, every, count := e.Share(len(e.SeedList))
 		p.skipEmpty(count, len(e.SeedList))

@@ -33,7 +33,8 @@ func (s *Sweep) results(t *testing.T, j job, x *run.Result) {
 	}
 	line := protocol.Result{
 		Test: s.Test.Name, Package: s.Test.Package, Seed: env.FormatSeed(j.run.Seed), Guided: j.run.Guided(), Result: "pass",
-		TimeNs: int64(x.End.Time), Event: x.Begun, HasSites: s.Summary.HasSites, FewerFaults: j.isRetry,
+		TimeNs: int64(x.End.Time), Event: x.Begun, FewerFaults: j.isRetry,
+		HasSites: s.Summary.HasSites, HasBatches: s.hasBatches,
 	}
 	if x.End.Hash != (kernel.Result{}).Hash { // it is not known of a run that was abandoned
 		line.Hash = hex.EncodeToString(x.End.Hash[:])

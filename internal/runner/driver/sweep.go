@@ -40,6 +40,7 @@ type Sweep struct {
 
 	runs       int      // that loops have made
 	reports    int      // how many failures have had one in a subtest
+	hasBatches bool     // a seed has shown that an endless search fits
 	hasRepeats bool     // some failure has come up twice
 	stalePins  []string // pins that do not fit the setup any more, and why
 
@@ -72,6 +73,8 @@ func New(t *testing.T, kind Kind, opt Options, set *env.Settings) (*Sweep, error
 	}
 	switch {
 	case opt.Seeds > 0:
+	case set.Batch != nil: // no budget decides its runs
+		c.Options.Seeds = DefaultSeeds
 	case testing.Short():
 		c.Options.Seeds = shortSeeds
 	default:
@@ -188,6 +191,7 @@ func (s *Sweep) settings() search.Settings {
 		FixedSeeds: !s.HasDefaultSeeds || !s.Env.OwnSeeds(),
 		Enumerates: s.jobs.enumerates,
 		Sites:      s.Env.Sites,
+		Batch:      s.Env.Batch,
 		SeedsFirst: s.onlyFinds,
 	}
 	if s.IsTimed() {

@@ -18,6 +18,7 @@ type Settings struct {
 	Run       *artifact.Run  // the only run; nil means all
 	Seeds     int            // number of seeds
 	From      *int           // first seed of the list to run, without pins; nil means all
+	Batch     *int           // the only batch of the endless searches to run, without seeds and pins; nil means the usual runs
 	KeepGoing *bool          // run the remaining seeds after a failure; nil leaves it to the options
 	SweepTime time.Duration  // real time that the sweep may take
 	SeedList  []artifact.Run // to run
@@ -181,6 +182,7 @@ func (e *Settings) variables() []variable {
 		}},
 		{"SHRINK_DIR", "the path of an artifact directory", into(&e.ShrinkDir, anyText)},
 		{"FROM", "a number of seeds from 0 to 100000000", optional(&e.From, within(strconv.Atoi, 0, MaxSeeds))},
+		{"BATCH", "a number from 0 to 100000000", optional(&e.Batch, within(strconv.Atoi, 0, MaxSeeds))},
 		{"KEEP_GOING", "1 or 0", optional(&e.KeepGoing, parseSwitch)},
 		{"PARALLEL", "a number from 1 to 64", into(&e.Parallel, within(strconv.Atoi, 1, 64))},
 		{"SHARD", "k/n with k from 0 to n-1 and n up to 1048576, such as 0/4", func(v string) (err error) {
@@ -324,6 +326,7 @@ func (e *Settings) checkConflicts() error {
 	for name, on := range map[string]bool{
 		"SEED": e.Run != nil, "SEED_LIST": e.SeedList != nil, "RECHECK": e.Recheck != "",
 		"SCHEDULE": e.Schedule != "", "REPLAY": e.Replay != "", "COVERAGE_MERGE": e.CoverageMerge != "",
+		"BATCH": e.Batch != nil,
 	} {
 		if on {
 			set = append(set, Prefix+name)
@@ -334,6 +337,8 @@ func (e *Settings) checkConflicts() error {
 	switch {
 	case len(set) == 1 && e.Shards > 0 && namesOneRun:
 		return fmt.Errorf("faultline: %sSHARD shares a list of seeds among processes, and %s names one run; unset one of them", Prefix, set[0])
+	case e.Batch != nil && (e.Shards > 0 || e.Sites != ""):
+		return fmt.Errorf("faultline: %sBATCH says all that is to run; unset %[1]sSHARD and %[1]sSITES", Prefix)
 	case len(set) == 0:
 		return nil // those that are left go together
 	}

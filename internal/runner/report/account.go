@@ -75,8 +75,9 @@ func (all Accounts) publish(t *testing.T) {
 			text, _ := json.Marshal(attribute.Value) // it has only plain values
 			t.Attr(attribute.Key, actions.WithoutCommands(string(text), `\u005b`))
 		}
-		if a.Lead != nil {
-			protocol.Notify(protocol.SitesSearched, a.Result)
+		if a.Runs > 0 {
+			text, _ := json.Marshal(protocol.SearchAccount{Test: t.Name(), Search: a.Search, Runs: a.Runs, Result: a.Result})
+			protocol.Notify(protocol.SearchEnded, string(text))
 		}
 	}
 }

@@ -235,7 +235,7 @@ func (p *Plan) Claim() *Claim {
 	place := func(a report.Account) int {
 		return slices.IndexFunc(p.searches, func(s *systematic) bool { return s.search.Name == a.Search })
 	}
-	slices.SortFunc(c.Accounts, func(a, b report.Account) int { return place(a) - place(b) })
+	slices.SortStableFunc(c.Accounts, func(a, b report.Account) int { return place(a) - place(b) })
 	done := max(p.finiteWork, percentOf(p.budget, p.finitePercent)) // a watchdog can end a row early
 	c.FirstRound.estimate(done, p.finitePercent)
 	c.All.estimate(done, p.finitePercent)

@@ -20,6 +20,7 @@ type Settings struct {
 	Enumerates bool                     // this process makes the systematic runs
 
 	Sites      string // the value of FAULTLINE_SITES
+	Batch      *int   // the value of FAULTLINE_BATCH
 	SeedsFirst bool   // the caller wants a seed that fails
 }
 

@@ -69,6 +69,9 @@ var laps = [...]lap{{0, 1}, {1, 2}, {2, 4}, {4, 8}, {8, 16}, {16, wholeTurn}}
 
 // Plan returns the plan of one test.
 func (sys System) Plan(settings Settings) *Plan {
+	if settings.Batch != nil {
+		return sys.planBatch(settings)
+	}
 	s := &scheduler{System: sys, Settings: settings, budget: cmp.Or(settings.Budget, sys.Budget)}
 	s.leastSeeds = int(min(max(s.budget/(sys.Budget/LeastSeeds), 1), LeastSeeds))
 	s.first, s.rest = s.seeds(s.budget, s.leastSeeds).split(1)
@@ -82,6 +85,19 @@ func (sys System) Plan(settings Settings) *Plan {
 	s.plan = newPlan(s.budget, []row{s.givenRow(), {strategy: s.first, least: 1}})
 	s.plan.searches, s.plan.moreRows = s.all, s.laterRows
 	return s.plan
+}
+
+// planBatch returns the plan that has one whole batch of each endless search.
+func (sys System) planBatch(settings Settings) *Plan {
+	var rows []row
+	for _, search := range sys.Searches {
+		if search.IsEndless {
+			one := &systematic{search: search, settings: &settings}
+			one.begin(0)
+			rows = append(rows, row{strategy: one, asked: unlimited})
+		}
+	}
+	return newPlan(sys.Budget, rows)
 }
 
 // scheduler turns a table into the rows of a plan.

@@ -3,6 +3,7 @@ package search
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -24,7 +25,8 @@ type Search struct {
 	// New returns the strategy of one test, or nil if the settings turn the search off. first is the index of the
 	// first seed that fits.
 	New func(s Settings, first int) Foreseeing
-	// IsEndless says that the search never runs out of experiments, so no budget finishes it.
+	// IsEndless says that the search never runs out of experiments, so no budget finishes it. With
+	// [Settings.Batch], its strategy proposes only that part of them. So faultline sweep can share it among machines.
 	IsEndless bool
 }
 
@@ -64,6 +66,11 @@ func (l List) Fitting(r *Run, x *run.Result) (names []string) {
 		}
 	}
 	return names
+}
+
+// HasEndless reports whether an endless search has one of these names.
+func (l List) HasEndless(names []string) bool {
+	return slices.ContainsFunc(l, func(s *Search) bool { return s.IsEndless && slices.Contains(names, s.Name) })
 }
 
 // Observation is the result of [run.Experiment.Observe]. Only its search knows the type, so an observation from a

@@ -54,6 +54,8 @@ func ForExpectFailure() search.System {
 		Then: []search.Turn{
 			{Of: search.Seeds},
 			{Of: sites.Search, Percent: 50, Runs: search.AtLeastSeeds},
+			{Of: failovers.Search, Percent: 50, Runs: search.AsManyAsSeeds},
+			{Of: failovers.Search, Through: search.FirstRound},
 		},
 	}
 	return search.System{Budget: runBudget, Searches: OfRun, Tables: []search.Table{table}}

@@ -31,6 +31,8 @@ const (
 	// casesPerProbe is how many cases a batch has for each run that has prepared it. More cases would waste less on
 	// probes, and fewer would try more seeds.
 	casesPerProbe = 8
+	// ordersPerBatch keeps batches that run by themselves from drawing the same timeouts and latencies.
+	ordersPerBatch = 1000
 	// mostUselessSeeds ends the search if that many seeds in a row fail without faults, or have no cluster.
 	mostUselessSeeds = 5
 )
@@ -42,6 +44,7 @@ const (
 // search's first round.
 type strategy struct {
 	seeds    func(i int) artifact.Run
+	only     *int // the number of the only batch to make; nil for all
 	coverage coverage
 
 	seed        int    // the index of the batch's seed
@@ -60,7 +63,11 @@ func newStrategy(settings search.Settings, first int) search.Foreseeing {
 	if settings.OnlySites() {
 		return nil
 	}
-	return &strategy{seeds: settings.Seed, seed: first, round: search.FirstRound}
+	s := &strategy{seeds: settings.Seed, only: settings.Batch, seed: first, round: search.FirstRound}
+	if s.only != nil {
+		s.seed, s.order = *s.only, uint64(*s.only)*ordersPerBatch
+	}
+	return s
 }
 
 func (s *strategy) Next(time.Duration) *search.Run {
@@ -71,6 +78,9 @@ func (s *strategy) Next(time.Duration) *search.Run {
 		s.queueCases()
 	}
 	if s.table != nil && len(s.queue) == 0 {
+		if s.only != nil {
+			return nil
+		}
 		s.seed, s.table = s.seed+1, nil
 	}
 	if s.table == nil {
@@ -81,13 +91,7 @@ func (s *strategy) Next(time.Duration) *search.Run {
 
 // queueCases follows the probes of a batch. With ordinary programs, every second run tries another order of goroutines.
 func (s *strategy) queueCases() {
-	all := s.table.Cases()
-	s.coverage.list(all)
-	cases := slices.DeleteFunc(slices.Clone(all), func(c Case) bool { return slices.Contains(s.queued, c.Situation) })
-	if len(cases) == 0 {
-		cases, s.queued, s.round = all, nil, search.LaterRound
-	}
-	cases = cases[:min(len(cases), casesPerProbe*(1+len(s.table.Probes())))]
+	cases := s.nextCases()
 	var repeats []Case
 	reorderings := s.table.Reorderings()
 	for i, c := range cases {
@@ -97,6 +101,21 @@ func (s *strategy) queueCases() {
 		}
 	}
 	s.queue, s.isProbing = Interleave(cases, repeats), false
+}
+
+// nextCases returns the part of the table that belongs to the current batch.
+func (s *strategy) nextCases() []Case {
+	all, size := s.table.Cases(), casesPerProbe*(1+len(s.table.Probes()))
+	s.coverage.list(all)
+	cases := slices.DeleteFunc(slices.Clone(all), func(c Case) bool { return slices.Contains(s.queued, c.Situation) })
+	switch {
+	case len(cases) == 0:
+		cases, s.queued, s.round = all, nil, search.LaterRound
+	case s.only != nil: // other processes make the batches before it
+		first := int(int64(*s.only) * int64(size) % int64(len(all)))
+		cases = slices.Concat(all[first:], all[:first])
+	}
+	return cases[:min(len(cases), size)]
 }
 
 func (s *strategy) runOf(r Run) *search.Run {

@@ -1,0 +1,36 @@
+package failovers
+
+import (
+	"testing"
+	"time"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/internal/runner/search"
+)
+
+// TestBatchesCoverTheTable: processes that know nothing of each other go through the table as one process would.
+func TestBatchesCoverTheTable(t *testing.T) {
+	system := cluster(0)
+	seen := &Observation{Cluster: &system, Takedowns: takedownsIn(system.Allowed, ways), Fired: true, Takeover: time.Second}
+	tried, names, all := map[Situation]bool{}, map[string]bool{}, 1
+	for batch := 0; batch*casesPerProbe*4 < all; batch++ {
+		settings := search.Settings{Batch: &batch, Seed: func(i int) artifact.Run { return artifact.Run{Seed: uint64(i)} }}
+		s := newStrategy(settings, 0).(*strategy)
+		for r := s.Next(0); r != nil; r = s.Next(0) {
+			if names[r.Name.String()] || r.Name.Seed != uint64(batch) {
+				t.Fatalf("batch %d has the run %v, which is not its own", batch, r.Name)
+			}
+			names[r.Name.String()] = true
+			s.Learn(&search.Outcome{Observation: search.Observation{Value: seen}})
+		}
+		all = len(s.coverage.situations)
+		for situation, isTried := range s.coverage.tried {
+			if isTried {
+				tried[situation] = true
+			}
+		}
+	}
+	if all < 64 || len(tried) != all {
+		t.Errorf("the batches have tried %d of %d situations", len(tried), all)
+	}
+}
