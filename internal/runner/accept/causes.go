@@ -33,18 +33,20 @@ func (a *Ledger) Covers(c finding.Cause) bool {
 	return false
 }
 
-// NoteTooBroad remembers the entries that are about a failure, but say too little to cover it.
-func (a *Ledger) NoteTooBroad(c finding.Cause, f *kernel.Failure) {
-	key := failure.KeyOf(f)
+// NoteTooBroad remembers the entries that are about a cause, but say too little to cover it.
+func (a *Ledger) NoteTooBroad(c finding.Cause) {
 	for _, e := range a.entries {
-		if e.cause != nil {
-			e.isTooBroad = e.isTooBroad || e.cause.IsTooBroadFor(c)
-			continue
+		e.isTooBroad = e.isTooBroad || e.cause != nil && e.cause.IsTooBroadFor(c)
+	}
+}
+
+// NoteWithoutCause remembers the entries that name only the check and the faults of a failure that needs a cause.
+func (a *Ledger) NoteWithoutCause(key finding.Key) {
+	for _, words := range append([]finding.Key{key}, key.Aliases...) {
+		beginning := failure.JoinFields(a.test, words.Check) + failure.Separator
+		for _, e := range a.entries {
+			e.isTooBroad = e.isTooBroad || e.cause == nil && strings.HasPrefix(e.signature, beginning)
 		}
-		namesCheck := func(k finding.Key) bool {
-			return strings.HasPrefix(e.signature, failure.JoinFields(a.test, k.Check)+failure.Separator)
-		}
-		e.isTooBroad = e.isTooBroad || key.Breach != nil && (namesCheck(key) || slices.ContainsFunc(key.Aliases, namesCheck))
 	}
 }
 

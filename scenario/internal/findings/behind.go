@@ -41,7 +41,10 @@ func (f *inquiry) coverByCause(try variant.Try, ledger *accept.Ledger) (behind [
 		return nil, false
 	}
 	if !ledger.Covers(f.Cause) && !ledger.Add(*f.diagnosis(), f.Result.Failure) {
-		ledger.NoteTooBroad(f.Cause, f.Result.Failure)
+		ledger.NoteTooBroad(f.Cause)
+		if key := failure.KeyOf(f.Result.Failure); key.Breach != nil {
+			ledger.NoteWithoutCause(key)
+		}
 		again := f.excusing(ledger.Fields(f.Cause))
 		return again, again != nil
 	}

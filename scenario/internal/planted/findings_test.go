@@ -244,10 +244,13 @@ func TestEntryOfASuccessWithoutEffectHasItsFields(t *testing.T) {
 		return
 	}
 	const race = `trigger: race | promise "are serial" | steps "POST /close"`
+	const isNamed = `(?s)too broad.*faultline test --accept.*faultline.accepted:1: .*FAIL`
 	for entry, want := range map[string]string{
 		race + ` | too-low "bids in GET /"`:  `(?m)^PASS`,
 		race + ` | too-high "bids in GET /"`: `1 (new )?finding in`,
-		race:                                 `(?s)too broad.*faultline test --accept.*faultline.accepted:1: .*FAIL`,
+		race:                                 isNamed,
+		race + ` | fields "bids in GET /"`:   isNamed,
+		"POST /bid and POST /close at once are serial | any words | needs hold-call": isNamed,
 	} {
 		if output, _ := accepting(t, entry, "bug", "FAULTLINE_SITES=all").CombinedOutput(); !regexp.MustCompile(want).Match(output) {
 			t.Errorf("with the entry %s the test must print %q:\n%s", entry, want, output)
