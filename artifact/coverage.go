@@ -2,6 +2,7 @@ package artifact
 
 import (
 	"bufio"
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"fmt"
@@ -62,7 +63,9 @@ func ReadCoverage(r io.Reader, name string) ([]Coverage, error) {
 	s.Buffer(nil, MaxLine+1)
 	line := 0
 	for s.Scan() {
-		line++
+		if line++; len(bytes.TrimSpace(s.Bytes())) == 0 {
+			continue
+		}
 		d := strictjson.Document{File: name, Line: line, Data: s.Bytes()}
 		if err := d.Header(coverageFormat, Version); err != nil {
 			return nil, err

@@ -124,6 +124,9 @@ func (a *Artifact) read(root *os.Root) error {
 
 func (a *Artifact) readHistory(root *os.Root) error {
 	name := a.names.history
+	if err := checkFile(root, name, history.MaxBytes); err != nil {
+		return a.located(name, err)
+	}
 	f, err := root.Open(name)
 	if err != nil {
 		return a.located(name, err)

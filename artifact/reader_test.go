@@ -58,9 +58,9 @@ func TestReadRefuses(t *testing.T) {
 		{"truncated schedule", func(t *testing.T, dir string) { truncate(t, dir, "schedule.json", 199) },
 			"DIR/schedule.json:8: field faults[0].target.nodes[0]: the text ends too early; the file was truncated, get it again in whole"},
 		{"truncated history", func(t *testing.T, dir string) { truncate(t, dir, "history.jsonl", 100) },
-			"DIR/history.jsonl:2: the last line has no end; the file was truncated, get it again in whole"},
+			"DIR/history.jsonl:2: the text ends too early; the file was truncated, get it again in whole"},
 		{"truncated trace", func(t *testing.T, dir string) { truncate(t, dir, "trace.jsonl", 60) },
-			"DIR/trace.jsonl:2: the last line has no end; the file was truncated, get it again in whole"},
+			"DIR/trace.jsonl:2: field time: the line ends too early; the file was truncated, get it again in whole"},
 		{"trace that lacks lines", func(t *testing.T, dir string) {
 			truncate(t, dir, "trace.jsonl", int64(len(traceHead)+len(firstLine)+1))
 		},

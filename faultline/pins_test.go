@@ -2,7 +2,6 @@ package faultline
 
 import (
 	"cmp"
-	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -142,7 +141,7 @@ func TestOversizedScheduleIsRefused(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err = pins.LoadSchedule(path)
-	want := fmt.Sprintf("%s has %d bytes; at most %d are read", path, fault.MaxSchedule+1, fault.MaxSchedule)
+	want := path + " is larger than 256 MiB, the most that is read; make it smaller"
 	if err == nil || err.Error() != want {
 		t.Errorf("got %v, want %s", err, want)
 	}

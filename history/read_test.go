@@ -22,7 +22,7 @@ func TestReadRefuses(t *testing.T) {
 			"h.jsonl:1: field version: 2 is newer than 1, the newest that this program reads; use a newer faultline"},
 		{"version 0", `{"format":"faultline/history","version":0}` + "\n", "h.jsonl:1: field version: 0 is not a version; the first one is 1"},
 		{"no JSON", "hello\n", "h.jsonl:1: invalid character 'h' looking for beginning of value; correct the JSON"},
-		{"truncated in a line", head + good[:40], "h.jsonl:2: the last line has no end; the file was truncated, get it again in whole"},
+		{"truncated in a line", head + good[:40], "h.jsonl:2: the text ends too early; the file was truncated, get it again in whole"},
 		{"truncated JSON", head + good[:40] + "\n", "h.jsonl:2: the text ends too early; the file was truncated, get it again in whole"},
 		{"trailing", change("}}", "}} {}"), "h.jsonl:2: there is more text after the end; remove it"},
 		{"unknown field", change(`"process"`, `"proces"`), "h.jsonl:2: field proces: it is not part of the format; correct or remove it"},

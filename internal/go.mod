@@ -5,4 +5,5 @@ go 1.26.0
 require (
 	github.com/hmdsefi/faultline/human v0.1.0
 	github.com/hmdsefi/faultline/kernel v0.1.0
+	github.com/hmdsefi/faultline/strictjson v0.1.0
 )

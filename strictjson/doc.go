@@ -7,7 +7,7 @@
 // So [Document.Decode] walks the text along the type first and leaves the
 // decoding to encoding/json.
 //
-// Text may begin with a byte-order mark, have CRLF at the ends of its lines, or be
+// Text may have CRLF at the ends of its lines, and a byte-order mark of UTF-8 or
 // UTF-16, as editors and shells save it.
 //
 // # Limits

@@ -13,12 +13,9 @@ import (
 // byteOrderMark is U+FEFF in UTF-8, which some editors put before a text.
 const byteOrderMark = "\xef\xbb\xbf"
 
-// UTF8 returns text as plain UTF-8: without a byte-order mark, and converted from
-// UTF-16, in which some shells save the output of programs. [Document] does it
-// by itself; files that are read line by line go through [NewReader].
+// UTF8 returns the text that [NewReader] reads from some bytes. [Document] does that by itself.
 func UTF8(text []byte) []byte {
-	order, mark := detect(text)
-	if order == nil {
+	if order, mark := markOf(text); order == nil {
 		return text[mark:]
 	}
 	out, err := io.ReadAll(NewReader(bytes.NewReader(text)))
@@ -28,11 +25,12 @@ func UTF8(text []byte) []byte {
 	return out
 }
 
-// NewReader returns a reader of the same text as plain UTF-8. See [UTF8].
+// NewReader returns a reader of a text in UTF-8, without its byte-order mark. Only that mark says that the text is in
+// UTF-16, in which some shells save the output of programs. Any other text is passed on as it is.
 func NewReader(r io.Reader) io.Reader {
 	b := bufio.NewReader(r)
 	start, _ := b.Peek(len(byteOrderMark)) // an error comes again with the next read
-	order, mark := detect(start)
+	order, mark := markOf(start)
 	_, _ = b.Discard(mark) // they are in the buffer
 	if order == nil {
 		return b
@@ -40,23 +38,15 @@ func NewReader(r io.Reader) io.Reader {
 	return &utf16Reader{r: b, order: order}
 }
 
-// detect returns the order of bytes of a text in UTF-16, or nil, and the length of
-// its mark. JSON starts with a character of ASCII, so that one of the first two
-// bytes is zero if there is no mark.
-func detect(start []byte) (order binary.ByteOrder, mark int) {
+// markOf returns the order of bytes of a text in UTF-16, or nil, and the length of its mark.
+func markOf(text []byte) (order binary.ByteOrder, length int) {
 	switch {
-	case bytes.HasPrefix(start, []byte(byteOrderMark)):
+	case bytes.HasPrefix(text, []byte(byteOrderMark)):
 		return nil, len(byteOrderMark)
-	case len(start) < 2:
-		return nil, 0
-	case start[0] == 0xff && start[1] == 0xfe:
+	case bytes.HasPrefix(text, []byte{0xff, 0xfe}):
 		return binary.LittleEndian, 2
-	case start[0] == 0xfe && start[1] == 0xff:
+	case bytes.HasPrefix(text, []byte{0xfe, 0xff}):
 		return binary.BigEndian, 2
-	case start[0] != 0 && start[1] == 0:
-		return binary.LittleEndian, 0
-	case start[0] == 0 && start[1] != 0:
-		return binary.BigEndian, 0
 	}
 	return nil, 0
 }

@@ -25,12 +25,10 @@ func inUTF16(order binary.AppendByteOrder, text string) string {
 func TestSavedByEditors(t *testing.T) {
 	const text = "{\"name\": \"a𝄞é\",\r\n \"count\": 3}\r\n"
 	for name, encode := range map[string]func(string) string{
-		"plain":                        func(s string) string { return s },
-		"byte-order mark":              func(s string) string { return byteOrderMark + s },
-		"UTF-16":                       func(s string) string { return inUTF16(binary.LittleEndian, "\ufeff"+s) },
-		"UTF-16, big end first":        func(s string) string { return inUTF16(binary.BigEndian, "\ufeff"+s) },
-		"UTF-16 without a mark":        func(s string) string { return inUTF16(binary.LittleEndian, s) },
-		"UTF-16 without a mark, other": func(s string) string { return inUTF16(binary.BigEndian, s) },
+		"plain":                 func(s string) string { return s },
+		"byte-order mark":       func(s string) string { return byteOrderMark + s },
+		"UTF-16":                func(s string) string { return inUTF16(binary.LittleEndian, "\ufeff"+s) },
+		"UTF-16, big end first": func(s string) string { return inUTF16(binary.BigEndian, "\ufeff"+s) },
 	} {
 		d := Document{File: "f", Line: 1, Data: []byte(encode(text))}
 		var v outer
@@ -49,7 +47,7 @@ func TestSavedByEditors(t *testing.T) {
 			t.Errorf("%s: read %q, %v", name, got, err)
 		}
 	}
-	for _, cut := range []string{"", "{", "\xff\xfe", "\xff\xfe{", "\xff\xfe{\x00\x22", "\xff\xfe\x34\xd8", "\xef\xbb\xbf"} {
+	for _, cut := range []string{"", "{", inUTF16(binary.LittleEndian, text), "\xff\xfe", "\xff\xfe{", "\xff\xfe{\x00\x22", "\xff\xfe\x34\xd8", "\xef\xbb\xbf"} {
 		if err := (Document{File: "f", Line: 1, Data: []byte(cut)}).Decode(&outer{}); err == nil {
 			t.Errorf("%q is no error", cut)
 		}

@@ -2,6 +2,7 @@ package strictjson
 
 import (
 	"bufio"
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -21,16 +22,19 @@ type LineFormat struct {
 
 // Scan checks the header of a file, and yields each further line without its newline. A line is
 // valid until the next iteration. An error names the file and the line, and ends the sequence. The
-// text goes through [NewReader].
+// text goes through [NewReader]. Blank lines are skipped, and the last line needs no newline.
 func (f LineFormat) Scan(r io.Reader, file string) iter.Seq2[Document, error] {
 	return func(yield func(Document, error) bool) {
-		l := lines{LineFormat: f, r: bufio.NewReaderSize(NewReader(io.LimitReader(r, f.MaxBytes+1)), 64<<10), file: file}
+		l := lines{LineFormat: f, r: bufio.NewReaderSize(NewReader(r), 64<<10), file: file}
 		if err := l.header(); err != nil {
 			yield(Document{}, err)
 			return
 		}
 		for {
 			line, err := l.next()
+			if err == nil && len(bytes.TrimSpace(line)) == 0 {
+				continue
+			}
 			if errors.Is(err, errEnd) || !yield(Document{file, l.n, line}, err) || err != nil {
 				return
 			}
@@ -73,7 +77,7 @@ func (l *lines) next() ([]byte, error) {
 		case errors.Is(err, io.EOF) && len(l.buf) == 0:
 			return nil, errEnd
 		case errors.Is(err, io.EOF):
-			return nil, l.errorf("the last line has no end; the file was truncated, get it again in whole")
+			return l.buf, nil
 		default:
 			return nil, l.errorf("%w", err)
 		}

@@ -14,7 +14,8 @@ func TestLineFormat(t *testing.T) {
 		header + "a\nb\n":                     "f:2 a;f:3 b;",
 		"":                                    "f:1: the file is empty; a log starts",
 		`{"format":"log","version":2}` + "\n": "f:1: field version: 2 is newer",
-		header + "a\nb":                       "f:2 a;f:3: the last line has no end",
+		header + "a\nb":                       "f:2 a;f:3 b;",
+		header + "a\n\r\nb\n \n\n":            "f:2 a;f:4 b;",
 		header + "x" + long:                   "f:2: the line is longer than 40 bytes; it was not written by the logger",
 		header + long + long:                  "f:3: the file is larger than 100 bytes",
 	} {
@@ -26,7 +27,7 @@ func TestLineFormat(t *testing.T) {
 				got += fmt.Sprintf("%s:%d %s;", line.File, line.Line, line.Data)
 			}
 		}
-		if !strings.Contains(got, want) {
+		if !strings.Contains(got, want) || strings.HasSuffix(want, ";") && got != want {
 			t.Errorf("%q gives %q, want %q", text, got, want)
 		}
 	}

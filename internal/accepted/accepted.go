@@ -2,7 +2,6 @@
 package accepted
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -14,6 +13,7 @@ import (
 
 	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/migrate"
+	"github.com/hmdsefi/faultline/internal/textfile"
 )
 
 // FileName is the name of the file, beside go.mod.
@@ -61,20 +61,17 @@ const header = `# These failures do not fail "faultline test". Each line has a t
 // Read reads the file of the module in dir. A module without the file has no entries.
 func Read(dir string) (File, error) {
 	path := filepath.Join(dir, FileName)
-	data, err := os.ReadFile(path)
+	text, err := textfile.Read(path, textfile.MaxList)
 	if errors.Is(err, fs.ErrNotExist) {
 		return File{}, nil
 	}
 	if err != nil {
 		return File{}, err
 	}
-	if bytes.HasPrefix(data, []byte("\xff\xfe")) || bytes.HasPrefix(data, []byte("\xfe\xff")) {
-		return File{}, fmt.Errorf("%s is encoded in UTF-16; save it as UTF-8", path)
-	}
 	var entries []Entry
 	var lines []int
 	comment, isTranslated := "", false
-	for i, line := range strings.Split(strings.TrimPrefix(string(data), "\ufeff"), "\n") {
+	for i, line := range strings.Split(text, "\n") {
 		switch line = strings.TrimSpace(line); {
 		case line == "" || slices.Contains(strings.Split(header, "\n"), line):
 		case strings.HasPrefix(line, "#"):
@@ -98,11 +95,11 @@ func parse(line string) (Entry, error) {
 	fields := strings.SplitN(line, separator, 3)
 	names := strings.Fields(fields[0])
 	if len(fields) < 3 || len(names) != 2 {
-		return Entry{}, fmt.Errorf("%q is not of the form PACKAGE TEST | CLASS | SIGNATURE", line)
+		return Entry{}, fmt.Errorf("%q is not of the form PACKAGE TEST | CLASS | SIGNATURE", finding.Excerpt(line))
 	}
 	e := Entry{Package: names[0], Test: names[1], Class: finding.Class(fields[1]), Signature: fields[2]}
 	if !slices.Contains(finding.Classes(), e.Class) {
-		return Entry{}, fmt.Errorf("%q is no class of failures; the classes are %q", e.Class, finding.Classes())
+		return Entry{}, fmt.Errorf("%q is no class of failures; the classes are %q", finding.Excerpt(fields[1]), finding.Classes())
 	}
 	if e.Test == AllTests && e.Class != finding.Leak {
 		return Entry{}, fmt.Errorf("only a leak can be accepted for all tests with %s, and this failure is of the class %q", AllTests, e.Class)

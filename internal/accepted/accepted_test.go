@@ -50,3 +50,34 @@ func TestWrongLinesAreNamed(t *testing.T) {
 		}
 	}
 }
+
+func TestErrorsAreShort(t *testing.T) {
+	long := strings.Repeat("x", 1<<20)
+	for name, line := range map[string]string{
+		"no entry":    long,
+		"a class":     "p TestA | " + long + " | it is wrong",
+		"a trigger":   "p TestA | run | TestA | trigger: " + long,
+		"a part":      "p TestA | run | TestA | trigger: race | " + long,
+		"a value":     "p TestA | run | TestA | trigger: race | steps " + long,
+		"a huge file": strings.Repeat(long, 20),
+	} {
+		dir := t.TempDir()
+		if err := os.WriteFile(filepath.Join(dir, FileName), []byte(line), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := Read(dir); err == nil || len(err.Error()) > 1000 || !strings.Contains(err.Error(), FileName) {
+			t.Errorf("%s: the error is %.1000v", name, err)
+		}
+	}
+}
+
+func TestOlderWordsAreTranslated(t *testing.T) {
+	dir := t.TempDir()
+	const line = "p TestA | hang | limit | the test has not ended after # of virtual time"
+	if err := os.WriteFile(filepath.Join(dir, FileName), []byte(line), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if file, err := Read(dir); err != nil || !file.IsOutdated || file.Entries[0].Signature != "limit | hang" {
+		t.Errorf("got %+v, %v", file, err)
+	}
+}

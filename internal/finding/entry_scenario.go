@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -204,7 +205,7 @@ func ParseCause(signature string) (Cause, error) {
 	name := strings.TrimPrefix(parts[1], triggerField)
 	c := Cause{Trigger: Trigger(slices.Index(triggerNames, name))}
 	if c.Trigger < 0 {
-		return c, fmt.Errorf("%q is no trigger; the triggers are %q", name, triggerNames)
+		return c, fmt.Errorf("%q is no trigger; the triggers are %q", Excerpt(name), triggerNames)
 	}
 	for _, part := range parts[2:] {
 		key, rest, _ := strings.Cut(part, " ")
@@ -247,17 +248,23 @@ func ParseCause(signature string) (Cause, error) {
 				c.Deviations = append(c.Deviations, kernel.Deviation{Field: field, How: key})
 			}
 		default:
-			return c, fmt.Errorf("%q is no part of a scenario's entry", key)
+			return c, fmt.Errorf("%q is no part of a scenario's entry", Excerpt(key))
 		}
 	}
 	return c, nil
+}
+
+// Excerpt returns as much of a wrong entry as an error quotes.
+func Excerpt(text string) string {
+	const longest = 200
+	return human.Shorten(text, longest)
 }
 
 func unquoteAll(text string) (values []string, _ error) {
 	for text = strings.TrimSpace(text); text != ""; text = strings.TrimSpace(text) {
 		quoted, err := strconv.QuotedPrefix(text)
 		if err != nil {
-			return nil, fmt.Errorf("%q does not begin with a name in double quotes", text)
+			return nil, fmt.Errorf("%q does not begin with a name in double quotes", Excerpt(text))
 		}
 		value, _ := strconv.Unquote(quoted) // QuotedPrefix has checked it
 		values, text = append(values, value), text[len(quoted):]

@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"github.com/hmdsefi/faultline/internal/textfile"
 )
 
 // Schema is a script, or a directory of migrations in the layout of a common tool.
@@ -67,11 +69,11 @@ func ReadSchema(root string) (*Schema, error) {
 			continue
 		}
 		m := Migration{Path: filepath.Join(dir, filepath.FromSlash(name)), name: name}
-		text, err := os.ReadFile(m.Path)
+		text, err := textfile.Read(m.Path, textfile.MaxData)
 		if err != nil {
 			return nil, err
 		}
-		m.SQL = upSection(strings.TrimPrefix(string(text), "\ufeff"))
+		m.SQL = upSection(text)
 		if kind := m.unwantedKind(names); kind != "" {
 			s.leaveOut(name, kind)
 			continue

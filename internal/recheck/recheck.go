@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+
+	"github.com/hmdsefi/faultline/internal/textfile"
 )
 
 // FileName is the name of a test's list, in the folder that has the test's artifacts.
@@ -18,7 +20,6 @@ const EvidenceFile = "recheck-evidence.json"
 
 const (
 	version = 1
-	largest = 256 << 20 // bytes
 )
 
 // List has the findings of a test's last failing search.
@@ -78,15 +79,15 @@ func Read(path string) (*List, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !info.Mode().IsRegular() || info.Size() > largest {
-		return nil, fmt.Errorf("%s is not a regular file of at most %d MiB", path, largest>>20)
+	if !info.Mode().IsRegular() {
+		return nil, fmt.Errorf("%s is not a regular file", path)
 	}
-	data, err := os.ReadFile(path)
+	text, err := textfile.Read(path, textfile.MaxData)
 	if err != nil {
 		return nil, err
 	}
 	l := new(List)
-	switch err = json.Unmarshal(data, l); {
+	switch err = json.Unmarshal([]byte(text), l); {
 	case err != nil:
 	case l.Version != version:
 		err = fmt.Errorf("it has version %d, and this faultline reads version %d", l.Version, version)

@@ -17,7 +17,7 @@ var pinned = map[string]string{gograph: "v0.7.0"}
 // table is the module table: arrows point down only.
 var table = map[string]moduleRule{
 	"human":      {},
-	"internal":   {siblings: []string{"human", "kernel"}},
+	"internal":   {siblings: []string{"human", "kernel", "strictjson"}},
 	"kernel":     {},
 	"strictjson": {},
 	"simnet": {

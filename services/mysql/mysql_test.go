@@ -102,7 +102,7 @@ func TestScripts(t *testing.T) {
 		{"unclosed comment", "DO 1;\n/* DO 2;", "1.sql:2: You have an error"},
 		{"USE and \\G", "use app\r\nSELECT 1\\G\nINSERT INTO t VALUES ('a')\\g", "[[a]]"},
 		{"source", "DO 1;\nsource 2.sql", "1.sql:2: source is a command of the mysql client"},
-		{"UTF-16", "\xff\xfeD\x00", "1.sql is encoded in UTF-16"},
+		{"half a character", "\xff\xfeD\x00R", "1.sql ends within a character of UTF-16"},
 		{"definer", "DROP TABLE t; CREATE definer = 'ann'@localhost VIEW t AS SELECT 1 s", "[[1]]"},
 		{"other product", "SET no_such_variable = 1", "(error 1193); the server is M"},
 		{"dynamic event", "\nPREPARE p FROM 'CREATE EVENT e ON SCHEDULE EVERY 1 DAY DO DO 1'; EXECUTE p", "1.sql:2: "},

@@ -17,8 +17,7 @@ type splitter struct {
 }
 
 func newSplitter(script string) *splitter {
-	rest := strings.TrimPrefix(script, "\ufeff")
-	return &splitter{Scanner: sqltext.Scanner{Dialect: sqltext.MySQL, Rest: rest}, script: script, delimiter: ";"}
+	return &splitter{Scanner: sqltext.Scanner{Dialect: sqltext.MySQL, Rest: script}, script: script, delimiter: ";"}
 }
 
 // splittersOf returns a splitter for each query that the script's tool sends, or else one for the whole script.

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/hmdsefi/faultline/internal/previous"
+	"github.com/hmdsefi/faultline/internal/textfile"
 )
 
 // addReleases adds the releases from which the test in dir upgrades, with the old form of each command.
@@ -49,9 +50,9 @@ func recordedCommits(dir string) (commits []string) {
 		if info, err := os.Stat(file); err != nil || !info.Mode().IsRegular() {
 			continue // the test reports that
 		}
-		text, _ := os.ReadFile(file)
-		for _, m := range choice.FindAllSubmatch(text, -1) {
-			commits = append(commits, string(m[1]))
+		text, _ := textfile.Read(file, textfile.MaxData)
+		for _, m := range choice.FindAllStringSubmatch(text, -1) {
+			commits = append(commits, m[1])
 		}
 	}
 	return commits

@@ -16,6 +16,7 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/textfile"
 )
 
 func pinCommand(s *session) *cobra.Command {
@@ -85,7 +86,7 @@ func (s *session) pin(dir string, o pinOptions) error {
 		o.name = freePinName(a, pins, o.name, ext)
 	}
 	file := filepath.Join(pins, o.name+ext)
-	old, err := os.ReadFile(file)
+	old, err := textfile.ReadBytes(file, fault.MaxSchedule)
 	switch {
 	case err == nil && !bytes.Equal(old, data) && !o.force:
 		return fmt.Errorf("%s exists and is another one; give a --name, or --force to replace it", file)
@@ -156,7 +157,7 @@ func defaultPinName(r *artifact.Report) string {
 // The runs of a scenario share one seed, and their checks often begin alike.
 func freePinName(a *artifact.Artifact, dir, name, ext string) string {
 	for n, free := 2, name; ; n++ {
-		old, err := os.ReadFile(filepath.Join(dir, free+ext))
+		old, err := textfile.ReadBytes(filepath.Join(dir, free+ext), fault.MaxSchedule)
 		isOwn := func(form pinOptions) bool {
 			data, _, err := pinned(a, form)
 			return err == nil && bytes.Equal(data, old)

@@ -3,7 +3,7 @@ package cli
 import (
 	"errors"
 	"fmt"
-	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 
@@ -11,6 +11,7 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/textfile"
 )
 
 func scheduleCommand(s *session) *cobra.Command {
@@ -51,15 +52,11 @@ func readBytes(arg string, full bool) (path string, data []byte, err error) {
 	if err != nil {
 		return "", nil, err
 	}
-	f, err := os.Open(path)
-	if err != nil {
+	data, err = textfile.ReadBytes(path, fault.MaxSchedule)
+	if errors.Is(err, fs.ErrNotExist) {
 		return "", nil, fmt.Errorf("%w; give a schedule.json or an artifact directory that has one", err)
 	}
-	data, err = io.ReadAll(io.LimitReader(f, fault.MaxSchedule+1))
-	if err := errors.Join(err, f.Close()); err != nil {
-		return "", nil, err
-	}
-	return path, data, nil
+	return path, data, err
 }
 
 // readSchedule reads a schedule strictly.

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -15,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/internal/textfile"
 )
 
 func shrinkCommand(s *session) *cobra.Command {
@@ -108,7 +108,7 @@ type talk struct {
 
 // listen passes on what is new. A file that has become shorter is another one.
 func (t *talk) listen() {
-	data, err := os.ReadFile(t.path)
+	data, err := textfile.ReadBytes(t.path, textfile.MaxData)
 	if err != nil {
 		return
 	}

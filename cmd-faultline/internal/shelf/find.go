@@ -2,9 +2,6 @@ package shelf
 
 import (
 	"cmp"
-	"errors"
-	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -13,6 +10,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/internal/textfile"
 )
 
 // maxDepth is how far below the root artifacts are looked for. faultline puts
@@ -97,17 +95,11 @@ func look(root *os.Root, dir string) (Entry, bool) {
 	return e, true
 }
 
-func read(root *os.Root, name string, most int) ([]byte, error) {
+func read(root *os.Root, name string, limit int64) ([]byte, error) {
 	f, err := root.Open(name)
 	if err != nil {
 		return nil, err
 	}
-	data, err := io.ReadAll(io.LimitReader(f, int64(most)+1))
-	if err := errors.Join(err, f.Close()); err != nil {
-		return nil, err
-	}
-	if len(data) > most {
-		return nil, fmt.Errorf("%s: it is larger than %d bytes, the most that is read", filepath.Join(root.Name(), name), most)
-	}
-	return data, nil
+	defer func() { _ = f.Close() }()
+	return textfile.ReadOpen(f, filepath.Join(root.Name(), name), limit)
 }

@@ -9,10 +9,8 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/internal/recheck"
+	"github.com/hmdsefi/faultline/internal/textfile"
 )
-
-// maxFindings is the size of the largest findings.json that is read. Its requests can be large.
-const maxFindings = 256 << 20
 
 // TestDirs returns the directories below a root that have the findings of a test, newest first.
 func TestDirs(root *os.Root) (dirs []string, err error) {
@@ -31,7 +29,7 @@ func TestDirs(root *os.Root) (dirs []string, err error) {
 // ReadFindings reads the findings in the directory of a test.
 func ReadFindings(root *os.Root, dir string) (*artifact.Findings, error) {
 	name := filepath.Join(dir, artifact.FindingsFile)
-	data, err := read(root, name, maxFindings)
+	data, err := read(root, name, textfile.MaxData)
 	if err != nil {
 		return nil, err
 	}

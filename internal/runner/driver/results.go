@@ -1,6 +1,7 @@
 package driver
 
 import (
+	"bytes"
 	"encoding/hex"
 	"fmt"
 	"os"
@@ -16,6 +17,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/report"
 	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/textfile"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
@@ -162,12 +164,11 @@ func addCoverage(sum *artifact.Coverage, name string) error {
 	if !info.Mode().IsRegular() {
 		return fmt.Errorf("%s is not a regular file; name files that %sCOVERAGE has named", name, env.Prefix)
 	}
-	f, err := os.Open(name)
+	data, err := textfile.ReadBytes(name, textfile.MaxData)
 	if err != nil {
 		return err
 	}
-	defer func() { _ = f.Close() }()
-	list, err := artifact.ReadCoverage(f, name)
+	list, err := artifact.ReadCoverage(bytes.NewReader(data), name)
 	if err != nil {
 		return err
 	}

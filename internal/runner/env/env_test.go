@@ -81,8 +81,9 @@ func TestSeedListFiles(t *testing.T) {
 		"1\n2\n":                          "[0x0000000000000001 0x0000000000000002]",
 		"\ufeff1\r\n2 # last\r\n":         "[0x0000000000000001 0x0000000000000002]",
 		"1\n2\n0x1\n":                     "[0x0000000000000001 0x0000000000000002]",
-		"\xff\xfe1\x00\r\x00\n\x00":       "UTF-16",
-		"1\x00\r\x00\n\x002\x00":          "UTF-16",
+		"\xff\xfe1\x00\r\x00\n\x00":       "[0x0000000000000001]",
+		"1\x00\r\x00\n\x002\x00":          "is not a seed",
+		strings.Repeat("7", 1<<20):        "is no seed; it has 1048576 bytes",
 		"\ufeff# nothing but this text\n": "the list of seeds is empty",
 	} {
 		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {

@@ -1,31 +1,30 @@
 package env
 
 import (
-	"bytes"
 	"fmt"
-	"os"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/textfile"
 )
 
 // FormatSeed writes a seed as it is written everywhere: 0x and sixteen hexadecimal digits.
 func FormatSeed(seed uint64) string { return fmt.Sprintf("0x%016x", seed) }
 
-// ParseSeedList reads seeds and guided runs separated by commas or white space, from the text
+// longestRun limits the name of a run, in bytes, so that an error can quote it.
+const longestRun = 2000
+
+// ParseSeedList reads seeds and names of runs separated by commas or white space, from the text
 // itself or, after an @, from a file with # comments. One that is there twice counts once.
 func ParseSeedList(text string) ([]artifact.Run, error) {
 	if path, isFile := strings.CutPrefix(text, "@"); isFile {
-		data, err := os.ReadFile(path)
+		content, err := textfile.Read(path, textfile.MaxList)
 		if err != nil {
 			return nil, err
 		}
-		if !utf8.Valid(data) || bytes.IndexByte(data, 0) >= 0 {
-			return nil, fmt.Errorf("%s is not in UTF-8, but maybe in UTF-16, as PowerShell writes it; save it as UTF-8", path)
-		}
 		var lines []string
-		for line := range strings.Lines(strings.TrimPrefix(string(data), "\ufeff")) { // some editors write this mark
+		for line := range strings.Lines(content) {
 			line, _, _ = strings.Cut(line, "#")
 			lines = append(lines, line)
 		}
@@ -34,6 +33,9 @@ func ParseSeedList(text string) ([]artifact.Run, error) {
 	var runs []artifact.Run
 	seen := map[string]bool{}
 	for _, word := range strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(", \t\r\n", r) }) {
+		if len(word) > longestRun {
+			return nil, fmt.Errorf("%q is no seed; it has %d bytes", human.Shorten(word, 40), len(word))
+		}
 		r, err := artifact.ParseRun(word)
 		if err != nil {
 			return nil, err

@@ -5,7 +5,6 @@ package pins
 import (
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -19,6 +18,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
+	"github.com/hmdsefi/faultline/internal/textfile"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -91,15 +91,8 @@ func LoadSchedule(path string) (*fault.Schedule, error) {
 		return nil, fmt.Errorf("%s is a directory; name the schedule.json in it, or set %sREPLAY to the directory", path, env.Prefix)
 	case !info.Mode().IsRegular(): // a pipe could wait for ever, a device have no end
 		return nil, fmt.Errorf("%s is not a regular file", path)
-	case info.Size() > fault.MaxSchedule:
-		return nil, fmt.Errorf("%s has %d bytes; at most %d are read", path, info.Size(), fault.MaxSchedule)
 	}
-	f, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { _ = f.Close() }()
-	data, err := io.ReadAll(io.LimitReader(f, fault.MaxSchedule+1))
+	data, err := textfile.ReadBytes(path, fault.MaxSchedule)
 	if err != nil {
 		return nil, err
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
+	"github.com/hmdsefi/faultline/internal/textfile"
 	"github.com/hmdsefi/faultline/shrink"
 )
 
@@ -53,7 +54,7 @@ func NewCache(signature string) *Cache {
 // another binary or failure, and truncated lines.
 func ReadCache(dir, signature string) *Cache {
 	m := NewCache(signature)
-	data, err := os.ReadFile(filepath.Join(dir, artifact.ShrinkFile))
+	data, err := textfile.ReadBytes(filepath.Join(dir, artifact.ShrinkFile), textfile.MaxData)
 	if err != nil {
 		return m
 	}

@@ -3,11 +3,10 @@ package sqlnode
 import (
 	"errors"
 	"fmt"
-	"os"
-	"strings"
 
 	"github.com/hmdsefi/faultline/internal/local"
 	"github.com/hmdsefi/faultline/internal/runner/world/services"
+	"github.com/hmdsefi/faultline/internal/textfile"
 )
 
 // Script is SQL that builds a part of the schema.
@@ -23,29 +22,26 @@ func (o Sources) InOldRelease(u services.Upgrade) (_ Sources, pending []Script, 
 }
 
 // Read returns the scripts of Options.Schema, Options.Scripts and Options.Migrations, in order.
-func (o Sources) Read() ([]Script, error) {
-	list, err := o.read()
-	for _, script := range list {
-		// Windows PowerShell saves redirected output, such as a dump, with this byte order mark.
-		if strings.HasPrefix(script.SQL, "\xff\xfe") {
-			return nil, fmt.Errorf("%s is encoded in UTF-16; save it as UTF-8", script.Source)
-		}
-	}
-	return list, err
-}
-
+//
 //faultline:allow environment the schema is read outside the simulation
-func (o Sources) read() ([]Script, error) {
+func (o Sources) Read() ([]Script, error) {
 	var list []Script
 	if o.Schema != "" {
-		list = append(list, Script{Source: "Options.Schema", SQL: o.Schema})
+		sql, err := textfile.Decode("Options.Schema", []byte(o.Schema)) // it may be an embedded file
+		if err != nil {
+			return nil, err
+		}
+		list = append(list, Script{Source: "Options.Schema", SQL: sql})
 	}
 	for _, path := range o.Scripts {
-		sql, err := os.ReadFile(path)
-		if err != nil {
+		sql, err := textfile.Read(path, textfile.MaxData)
+		switch {
+		case textfile.IsTooLarge(err):
+			return nil, fmt.Errorf("Options.Scripts: %w", err)
+		case err != nil:
 			return nil, fmt.Errorf("Options.Scripts: %w; name a file, relative to the test's package", err)
 		}
-		list = append(list, Script{Source: path, SQL: strings.TrimPrefix(string(sql), "\ufeff"), IsForClient: true})
+		list = append(list, Script{Source: path, SQL: sql, IsForClient: true})
 	}
 	if o.Migrations == "" {
 		return list, nil

@@ -3,7 +3,6 @@ package deployment
 import (
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -12,6 +11,7 @@ import (
 
 	"github.com/hmdsefi/faultline/internal/runner/sqlnode"
 	"github.com/hmdsefi/faultline/internal/runner/world/services"
+	"github.com/hmdsefi/faultline/internal/textfile"
 )
 
 var (
@@ -37,7 +37,10 @@ func readMigrations(dir string) (all []migration, _ error) {
 	for _, s := range scripts {
 		name, _ := filepath.Rel(dir, s.Source) // The file is below that directory.
 		m := newMigration(s, name)
-		raw, _ := os.ReadFile(s.Source) // It has just been read.
+		raw, _ := textfile.ReadBytes(s.Source, textfile.MaxData) // It has just been read.
+		if slices.Contains(raw, 0) {
+			return nil, fmt.Errorf("%s has zero bytes, as in UTF-16, which no migration tool reads; save it as UTF-8", s.Source)
+		}
 		m.raw = string(raw)
 		all = append(all, m)
 	}

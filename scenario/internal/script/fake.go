@@ -112,7 +112,10 @@ func (f *Fake) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if r.Method != http.MethodGet && r.Method != http.MethodHead && r.Method != http.MethodOptions {
-		plain := state.Decompressed(body)
+		plain, err := readBody(r.Header, bytes.NewReader(body))
+		if err != nil || len(plain) > LargestAnswer { // the handler decides what such a request means
+			plain = body
+		}
 		got := receivedRequest{r.Method + " " + r.RequestURI, decodeBody(r.Header, plain), f.keyOf(r, plain)}
 		isOriginal := func(earlier receivedRequest) bool { return earlier.key == got.key && earlier.Request == got.Request }
 		system.InSimulator(func() {

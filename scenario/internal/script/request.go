@@ -2,10 +2,8 @@ package script
 
 import (
 	"cmp"
-	"compress/gzip"
 	"crypto/sha256"
 	"crypto/tls"
-	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -54,7 +52,7 @@ func (r *request) send(c *Call) *Answer {
 	}
 	defer func() { _ = response.Body.Close() }()
 	c.hasBegun.Store(true)
-	body, err := bodyOf(response)
+	body, err := readBody(response.Header, response.Body)
 	if err != nil {
 		return Failed(judge.NoAnswer, err.Error()).as(disconnected)
 	}
@@ -79,20 +77,6 @@ func roundTrip(c *Call, req *http.Request) (*http.Response, error) {
 	transport := &http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}
 	c.record.send(req)
 	return transport.RoundTrip(req)
-}
-
-// bodyOf reads a body. net/http leaves it compressed if the test has written its own Accept-Encoding.
-func bodyOf(response *http.Response) ([]byte, error) {
-	var body io.Reader = response.Body
-	if response.Header.Get("Content-Encoding") == "gzip" {
-		var err error
-		if body, err = gzip.NewReader(body); errors.Is(err, io.EOF) {
-			return nil, nil
-		} else if err != nil {
-			return nil, err
-		}
-	}
-	return io.ReadAll(io.LimitReader(body, LargestAnswer+1))
 }
 
 // StatusText returns a text such as "404 Not Found".

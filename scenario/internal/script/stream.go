@@ -88,7 +88,7 @@ func (r *request) receive(conn *Connection) *Answer {
 	defer func() { _ = body.Close() }()
 	defer context.AfterFunc(conn.Call.Context, func() { _ = body.Close() })() // No context ends a WebSocket.
 	if !feed.IsAccepted(response) {
-		detail, _ := bodyOf(response)
+		detail, _ := readBody(response.Header, response.Body)
 		got := Failed(StatusText(response.StatusCode), string(detail)).as(classOfStatus(response.StatusCode))
 		got.Status, got.Header = response.StatusCode, response.Header
 		return got

@@ -94,7 +94,7 @@ func cutAttributes(text string) (attributes map[string]string, rest string) {
 
 // FormValue returns the value of the first input of an HTML page that has a name, or the content of such a meta tag.
 func FormValue(page []byte, name string) (string, bool) {
-	for t := range tokensOf(string(Decompressed(page))) {
+	for t := range tokensOf(string(page)) {
 		switch {
 		case html.UnescapeString(t.attributes["name"]) != name:
 		case t.name == "input":

@@ -1,20 +1,17 @@
 package state
 
 import (
-	"bytes"
-	"compress/gzip"
 	"encoding/json"
-	"io"
 	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 )
 
-// Parse returns the value of an answer. JSON becomes maps, slices, strings, booleans and [json.Number]. Other text
+// Parse returns the value of a decoded body. JSON becomes maps, slices, strings, booleans and [json.Number]. Other text
 // becomes a string, or a list of its lines. Binary data becomes a string.
 func Parse(body []byte) any {
-	text := string(Decompressed(body))
+	text := string(body)
 	switch {
 	case isPage(text):
 		return parsePage(text)
@@ -24,26 +21,9 @@ func Parse(body []byte) any {
 	return parseText(text)
 }
 
-// Decompressed undoes gzip, which net/http leaves to a request that has asked for it. It returns other data as it is.
-func Decompressed(body []byte) []byte {
-	const largest = 16 << 20
-	if !bytes.HasPrefix(body, []byte("\x1f\x8b")) {
-		return body
-	}
-	reader, err := gzip.NewReader(bytes.NewReader(body))
-	if err != nil {
-		return body
-	}
-	plain, err := io.ReadAll(io.LimitReader(reader, largest))
-	if err != nil || len(plain) == largest {
-		return body
-	}
-	return plain
-}
-
 // isPage reports whether a text is HTML or XML. A message of Protocol Buffers can begin with the same bytes.
 func isPage(text string) bool {
-	return strings.HasPrefix(strings.TrimLeft(text, "\ufeff"+spaces), "<") && encodingOf([]string{text}) == asParsed
+	return strings.HasPrefix(strings.TrimLeft(text, spaces), "<") && encodingOf([]string{text}) == asParsed
 }
 
 func isBinary(text string) bool {

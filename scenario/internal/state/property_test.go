@@ -1,8 +1,6 @@
 package state
 
 import (
-	"bytes"
-	"compress/gzip"
 	"encoding/base64"
 	"encoding/binary"
 	"fmt"
@@ -76,13 +74,6 @@ var formats = map[string]func([]row) string{
 
 	"base64": func(rows []row) string {
 		return fmt.Sprintf(`{"data":%q}`, base64.StdEncoding.EncodeToString([]byte(jsonList(rows))))
-	},
-	"gzip": func(rows []row) string {
-		var packed bytes.Buffer
-		w, _ := gzip.NewWriterLevel(&packed, gzip.HuffmanOnly)
-		_, _ = w.Write([]byte(jsonList(rows)))
-		_ = w.Close()
-		return packed.String()
 	},
 	"protobuf": func(rows []row) (message string) {
 		number := func(tag byte, n int) string { return string(binary.AppendUvarint([]byte{tag}, uint64(n))) }

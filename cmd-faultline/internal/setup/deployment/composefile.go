@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -19,6 +18,7 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/setup/repo"
+	"github.com/hmdsefi/faultline/internal/textfile"
 )
 
 // composeFile is a compose file without private values.
@@ -29,6 +29,7 @@ type composeFile struct {
 	profile   string          // may be empty
 	documents []document      // the file and its override
 	visited   []string        // those files, and the files that they include or extend
+	tooLarge  error           // about one of those files, or nil
 	public    map[string]bool // the scalars of the visited files that are not private
 	disguise  *repo.Disguise
 	built     map[string]*container // the images of stand-ins that have a Dockerfile
@@ -66,6 +67,9 @@ func (r *reader) loadCompose(name, profile string) (*composeFile, error) {
 	for _, name := range r.withOverride(name) {
 		f.documents = append(f.documents, f.read(name))
 	}
+	if f.tooLarge != nil {
+		return nil, f.tooLarge
+	}
 	logrus.SetFormatter(warnings{r})
 	var used []repo.Variable
 	var err error
@@ -90,7 +94,10 @@ func (r *reader) loadCompose(name, profile string) (*composeFile, error) {
 func (f *composeFile) read(name string) document {
 	d := document{name: name}
 	f.visited = append(f.visited, name)
-	text, isPrivate, _ := f.r.ReadAny(name) // the loader reports errors
+	text, isPrivate, err := f.r.ReadAny(name)
+	if textfile.IsTooLarge(err) { // the loader reports other errors
+		f.tooLarge = err
+	}
 	for decoder := yaml.NewDecoder(bytes.NewReader(text)); ; {
 		var node yaml.Node
 		if decoder.Decode(&node) != nil {
@@ -280,8 +287,11 @@ var (
 func (d *Deployment) CheckGrowth(files ...string) error {
 	sizes := map[string]int{}
 	for _, file := range files {
-		text, _ := os.ReadFile(file) // the parser reports that
-		for i, line := range strings.Split(string(text), "\n") {
+		text, err := textfile.Read(file, textfile.MaxList)
+		if textfile.IsTooLarge(err) { // the parser reports other errors
+			return err
+		}
+		for i, line := range strings.Split(text, "\n") {
 			match := assignment.FindStringSubmatch(line)
 			if match == nil {
 				continue
@@ -368,7 +378,7 @@ func (f *composeFile) secret(name, target, place string) layer {
 		return layer{path: target, kind: realFile, host: config.File, place: place}
 	}
 	f.r.Note("made up the content of the secret %s", name)
-	text, _ := os.ReadFile(config.File) // only for its shape
+	text, _ := textfile.ReadBytes(config.File, textfile.MaxList) // only for its shape
 	content := f.disguise.Secret(cmp.Or(string(text), config.Content, f.Environment[config.Environment]))
 	return layer{path: target, kind: textFile, text: cmp.Or(content, f.disguise.Invent(name)), place: place}
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"os"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -19,6 +18,7 @@ import (
 	"github.com/moby/patternmatcher/ignorefile"
 
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/setup/repo"
+	"github.com/hmdsefi/faultline/internal/textfile"
 )
 
 // image is what a stage of a Dockerfile gives a container.
@@ -105,7 +105,7 @@ func (r *reader) buildImage(rec recipe) (*image, []call, error) {
 // buildContext returns the files that COPY sees.
 func buildContext(dir string) layers {
 	context := layer{path: "/", kind: realFile, host: dir}
-	text, _ := os.ReadFile(filepath.Join(dir, ".dockerignore")) // most contexts have none
+	text, _ := textfile.ReadBytes(filepath.Join(dir, ".dockerignore"), textfile.MaxList) // most contexts have none
 	patterns, _ := ignorefile.ReadAll(strings.NewReader(string(text)))
 	if matcher, err := patternmatcher.New(patterns); err == nil {
 		context.excludes = func(host string) bool {

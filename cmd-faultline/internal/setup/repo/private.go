@@ -4,12 +4,13 @@ import (
 	"cmp"
 	"errors"
 	"io/fs"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/hmdsefi/faultline/internal/textfile"
 )
 
 // The test is meant to be committed, so it must not have a value that only the user's machine knows. That is
@@ -24,7 +25,7 @@ func (m *Module) ReadPublic(name string) ([]byte, error) {
 	if Exists(name) && m.IsPrivate(name) {
 		return nil, ErrPrivate
 	}
-	text, err := os.ReadFile(name)
+	text, err := textfile.ReadBytes(name, textfile.MaxList)
 	if err == nil {
 		m.Disguise.publicFiles.Store(name, true)
 	}
@@ -36,7 +37,7 @@ func (m *Module) ReadAny(name string) (text []byte, isPrivate bool, err error) {
 	if text, err = m.ReadPublic(name); !errors.Is(err, ErrPrivate) {
 		return text, false, err
 	}
-	if text, err = os.ReadFile(name); err != nil {
+	if text, err = textfile.ReadBytes(name, textfile.MaxList); err != nil {
 		return nil, false, err
 	}
 	m.Disguise.AddPrivate(string(text))

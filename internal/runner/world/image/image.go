@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/hmdsefi/faultline/internal/textfile"
 	"github.com/hmdsefi/faultline/simdisk"
 	"github.com/hmdsefi/faultline/simgo"
 )
@@ -68,6 +69,9 @@ func Dir(name string) (Files, error) {
 	return Files{{name: name, mode: fs.ModeDir}}, err
 }
 
+// maxCopied is the size of the largest file that is copied, in bytes.
+const maxCopied = 1 << 30
+
 // Copy reads a real file or directory. It follows symbolic links. Of the permissions it keeps only
 // what git keeps, so that a seed means the same in every clone.
 func Copy(from, to string) (Files, error) {
@@ -80,7 +84,7 @@ func Copy(from, to string) (Files, error) {
 	case err != nil:
 		return nil, err
 	case info.Mode().IsRegular():
-		data, err := os.ReadFile(from)
+		data, err := textfile.ReadBytes(from, maxCopied)
 		if info.Mode()&0o100 != 0 {
 			return Files{{name: to, mode: 0o755, data: data}}, err
 		}
