@@ -148,8 +148,12 @@ func (p *Process) end() {
 }
 
 // panicked is called for a panic that nothing has recovered, on its goroutine. It does
-// not return.
+// not return, unless the runtime is to crash.
 func (r *Runtime) panicked(v any) {
+	if _, ok := v.(interface{ IsOfEarlierRun() }); ok {
+		r.refuseLeftover()
+		return
+	}
 	message := text(v)
 	p := Current()
 	if r.givesUp(v) || r.FailStop != nil && r.FailStop(p.node, message) {
@@ -163,6 +167,22 @@ func (r *Runtime) panicked(v any) {
 		select {}
 	}
 	p.failed(kernel.KindPanic, message+BubbleNote())
+}
+
+// refuseLeftover ends a run that uses a channel or a timer of an earlier run. It returns only for a test that was not written for a
+// simulation, whose process crashes instead.
+func (r *Runtime) refuseLeftover() {
+	if isolateTests {
+		return
+	}
+	p, at := Current(), Caller()
+	p.Enter()
+	err := fmt.Errorf("simgo: %s uses a connection, a channel or a timer of an earlier run at %s; "+
+		"all nodes and all runs share the variables of test files, and captured variables, "+
+		"so create it in the node's own function, or keep it with workload.Connection", p.node.Name(), at)
+	r.refusal.CompareAndSwap(nil, &err) // a failure would not replay
+	r.sim.Misuse(err)
+	select {}
 }
 
 // text returns what the runtime would print of the value of a panic.

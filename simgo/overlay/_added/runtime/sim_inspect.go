@@ -1,6 +1,9 @@
 package runtime
 
-import "internal/runtime/atomic"
+import (
+	"internal/runtime/atomic"
+	"internal/stringslite"
+)
 
 // simGoroutines describes the goroutines of a process, or of all processes for 0, as far as there is
 // room. It returns how much room it takes. Their stacks and mutexes are left out unless stacks is
@@ -166,3 +169,21 @@ func simStopInterrupted(gp *g) bool {
 // simFatal ends the simulated process of the calling goroutine, and does not return.
 // Without one it does nothing.
 func simFatal(s string) { simPanicked("fatal error: " + s) }
+
+// simLeftover is the value of a panic for the use of a channel or a timer that an earlier run has made.
+type simLeftover struct{}
+
+// IsOfEarlierRun identifies the type to simgo.
+func (simLeftover) IsOfEarlierRun() {}
+
+// simRefuseLeftover tells simgo if a fatal error is about another bubble than that of the run.
+func simRefuseLeftover(s string) {
+	if stringslite.HasSuffix(s, " from outside bubble") || stringslite.HasSuffix(s, " from multiple synctest bubbles") {
+		simPanicked(simLeftover{})
+	}
+}
+
+// simBeforeFatal is simRefuseLeftover. A direct call would make simgoDoor depend on itself.
+var simBeforeFatal func(s string)
+
+func init() { simBeforeFatal = simRefuseLeftover }
