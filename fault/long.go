@@ -18,7 +18,7 @@ import (
 // Up to one seed in five has one long outage, and its run grows by the length of that outage. The search of failovers
 // tries the outages of servers too. The rules are not among [Default], because a liveness bound may assume short faults.
 func LongOutages() Rules {
-	servers, lasts := Target{Group: "servers"}, Span{time.Minute, 3 * time.Minute}
+	servers := Target{Group: "servers"}
 	rules := Rules{
 		{Name: "long-cut", Kind: Isolate, Target: servers, Peers: []string{"@servers"}},
 		{Name: "long-pause", Kind: Pause, Target: servers},
@@ -33,9 +33,60 @@ func LongOutages() Rules {
 		},
 	}
 	for i := range rules {
-		rules[i].Weight, rules[i].For, rules[i].long = 20, lasts, true
+		rules[i].Weight, rules[i].For, rules[i].long = longWeight, longLasts(), true
 	}
 	return rules
+}
+
+// longWeight is the percentage of seeds with a long outage.
+const longWeight = 20
+
+func longLasts() Span { return Span{time.Minute, 3 * time.Minute} }
+
+// Outlasting returns the rules with long outages that last at least as long as a bound on progress. Without them, a system that
+// never replaces a server would keep that bound. Each kind of outage that the rules have for the servers gets a long
+// form, also a cut in only one direction.
+//
+// Outlasting serves faultline's runner, and may change in any release.
+func (r Rules) Outlasting(bound time.Duration) Rules {
+	among := []string{"@servers"}
+	rules := slices.Clone(r)
+	for _, form := range []struct {
+		Rule
+		like []Kind
+	}{
+		{Rule{Name: "long-cut", Kind: Isolate, Peers: among}, []Kind{Isolate, Partition}},
+		{Rule{Name: "long-pause", Kind: Pause}, []Kind{Pause}},
+		{Rule{Name: "long-kill", Kind: Kill}, []Kind{Kill, PowerLoss}},
+		{Rule{Name: "long-one-way", Kind: OneWay, Peers: among}, []Kind{OneWay}},
+		{Rule{Name: "long-deaf", Kind: Clog, Peers: among, Profiles: []string{"in"}}, []Kind{OneWay, Clog}},
+	} {
+		i := slices.IndexFunc(r, func(short Rule) bool { return slices.Contains(form.like, short.Kind) && short.takesOutAnyServer() })
+		if i >= 0 && !slices.ContainsFunc(r, func(other Rule) bool { return other.Name == form.Name }) {
+			form.Target, form.Weight, form.For, form.long = r[i].oneTarget(), longWeight, longLasts(), true
+			rules = append(rules, form.Rule)
+		}
+	}
+	for i, rule := range rules {
+		if rule.long && !rule.programs {
+			rules[i].For = Span{max(rule.For.Min, bound), max(rule.For.Max, bound)}
+		}
+	}
+	return rules
+}
+
+// takesOutAnyServer reports whether the rule draws its victims among the servers, and lets them return.
+func (r *Rule) takesOutAnyServer() bool {
+	return r.Target.Group == "servers" && len(r.Target.Nodes) == 0 && r.Target.Pick != Self && r.For.Max > 0 && !r.searched
+}
+
+// oneTarget returns a target for one of the servers that the rule can hit.
+func (r *Rule) oneTarget() Target {
+	target := Target{Group: r.Target.Group, Role: r.Target.Role}
+	if r.Target.Pick == SameMinority || len(r.Picks) > 0 && !slices.ContainsFunc(r.Picks, func(p Pick) bool { return p != SameMinority }) {
+		target.Pick = SameMinority
+	}
+	return target
 }
 
 // HasLongOutages reports whether some of the rules are from [LongOutages].

@@ -3,13 +3,9 @@ package workload
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
-	"github.com/hmdsefi/faultline/check"
-	"github.com/hmdsefi/faultline/history"
-	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -21,13 +17,10 @@ type audit struct {
 	undos    []operation // that have not succeeded yet
 	isDone   bool
 	verdict  verdict
-}
 
-// reading is what one server has returned to the audit.
-type reading struct {
-	node  string
-	state []any // of each object
-	ops   []*history.Operation
+	hasDiffered    bool          // the servers have returned different values, or have lacked a write
+	settledAt      time.Duration // when they have last been read
+	hasComparedAll bool          // every server has shown every part
 }
 
 // finalReader is the name of the audit's client.
@@ -53,7 +46,7 @@ func (c *cluster) addAudit() {
 		})
 	}
 	c.parts.Checks.FinalAtAnyLength("the summary of the workload", func() error {
-		c.remark(caughtUp)
+		a.remark(caughtUp)
 		return nil
 	})
 }
@@ -65,14 +58,14 @@ func (a *audit) isAtWork() bool {
 }
 
 // bound returns how long the system may take to recover.
-func (a *audit) bound() time.Duration { return a.times.within + a.outages.backoff(a.quiet()) }
+func (a *audit) bound() time.Duration { return a.times.patience + a.outages.backoff(a.quiet()) }
 
 func (a *audit) run() {
 	a.process.SleepUntil(kernel.Time(a.quiet()))
 	a.awaitSilence()
 	a.deadline = a.now() + a.bound()
 	found := a.settle()
-	if found.err == nil && a.opt.promises(Progress) {
+	if found.err == nil && a.mustServe() {
 		a.deadline = a.now() + a.bound()
 		found = a.writeAgain()
 	}
@@ -100,16 +93,26 @@ func (a *audit) repeat(try func() bool) {
 // settle reads the servers until the verdict cannot change any more.
 func (a *audit) settle() (found verdict) {
 	a.simulator(func() { a.undos = slices.Clone(a.members.undos) })
+	s := a.newSurvey(a.objects...)
+	s.addDigest()
 	a.repeat(func() bool {
-		readings, unsettled := a.readServers()
+		unsettled := a.readServers(s)
 		if unsettled.err != nil && len(a.undos) == 0 {
 			a.undoLateChanges()
 		}
 		var ahead outlook
-		a.simulator(func() { found, ahead = a.judge(readings, unsettled) })
+		a.simulator(func() { found, ahead = a.judge(s.readings(), unsettled) })
+		if unsettled.err == nil && ahead != decided { // a confirmed write may still show
+			a.hasDiffered = true
+			for _, r := range s.rows {
+				r.forget()
+			}
+		}
 		hasWaited := a.now() > a.quiet()+2*a.timeout+2*a.times.takeover
 		return ahead == decided || ahead == failsAnyway && hasWaited
 	})
+	a.settledAt = a.now()
+	a.hasComparedAll = len(s.failures()) == 0
 	return found
 }
 
@@ -127,141 +130,121 @@ func (a *audit) undoLateChanges() {
 	}
 }
 
-// readServers returns what the servers that respond have. The verdict says if too few respond, or if they differ.
-func (a *audit) readServers() (readings []reading, unsettled verdict) {
-	late := func(check, problem string, err error) verdict {
-		waited := (a.now() - a.quiet()).Round(time.Second)
-		return verdict{check, fmt.Errorf("%s %v after the faults, so %s\n%w", problem, waited, noLevel, err)}
-	}
-	for ; len(a.undos) > 0; a.undos = a.undos[1:] {
+// survivors returns the names of the servers that must recover, beginning with the server that has last confirmed a write.
+func (a *audit) survivors() (names []string) {
+	a.simulator(func() {
+		first := max(slices.Index(a.names, a.confirmer), 0)
+		for _, server := range slices.Concat(a.servers[first:], a.servers[:first]) {
+			if !a.outages.isGone(server) {
+				names = append(names, server.Name())
+			}
+		}
+	})
+	return names
+}
+
+// mustServe reports whether enough servers are left to serve every part. Only the promise of progress says that a majority is enough.
+func (a *audit) mustServe() bool {
+	left := len(a.survivors())
+	return left == len(a.servers) || a.opt.promises(Progress) && left > len(a.servers)/2
+}
+
+// late returns the verdict for a system that has not recovered by now.
+func (a *audit) late(check, problem string, err error) verdict {
+	waited := (a.now() - a.quiet()).Round(time.Second)
+	return verdict{check, fmt.Errorf("%s %v after the faults, so %s\n%w", problem, waited, noLevel, err)}
+}
+
+// readServers makes one round of the survey. The verdict says if a server has not recovered, or else if the servers differ.
+func (a *audit) readServers(s *survey) (unsettled verdict) {
+	mustServe := a.mustServe()
+	for ; len(a.undos) > 0 && mustServe; a.undos = a.undos[1:] {
 		if got := a.callAny(0, a.undos[0]); got.err != nil {
-			return nil, late(checkResponds, "a membership change cannot be undone", errors.New(got.String()))
+			return a.late(checkResponds, "a membership change cannot be undone", errors.New(got.String()))
 		}
 	}
-	if a.opt.State != nil {
-		if err := a.compareStates(); err != nil {
-			return nil, late(checkConverges, "the servers have different states", err)
-		}
-	}
-	var failures []error
-	var first int // it drains a queue before a server that refuses is asked
-	a.simulator(func() { first = max(slices.Index(a.names, a.accepting), 0) })
-	for _, node := range slices.Concat(a.names[first:], a.names[:first]) {
-		r, err := a.readServer(node)
-		if err != nil {
-			failures = append(failures, err)
+	survivors := a.survivors()
+	s.ask(survivors, func(r result) bool { return r.isAnswered && !a.isUsual(r) && a.now() < a.deadline }) // as for a rate limit
+	for _, r := range s.rows {
+		if r.isSettled {
 			continue
 		}
-		readings = append(readings, r)
+		found := a.checkRecovery(r, survivors, mustServe)
+		if found.err == nil {
+			found = a.checkAgreement(r)
+		}
+		r.isSettled = found.err == nil
+		if unsettled.err == nil || found.check == checkResponds && unsettled.check != checkResponds {
+			unsettled = found
+		}
+	}
+	return unsettled
+}
+
+// checkRecovery demands that some server shows a part, and that each other server turns the read away as a healthy server does.
+func (a *audit) checkRecovery(r *row, survivors []string, mustServe bool) verdict {
+	var failures, unusual []error
+	for _, node := range survivors {
+		v := r.visits[node]
+		if v.err == nil {
+			continue
+		}
+		failures = append(failures, v.failure())
+		isLost := v.last.redirect != "" && !r.leadsToService(v)
+		if r.isDigest || v.hasBegun || isLost || !a.isUsual(v.last) {
+			unusual = append(unusual, v.failure())
+		}
 	}
 	switch {
-	case len(readings) == 0:
-		return nil, late(checkResponds, "no server responds to reads", errors.Join(failures...))
-	case !a.opt.promises(Convergence):
-		return readings, verdict{}
-	case len(failures) > 0 && a.allServersRead:
-		return nil, late(checkResponds, "a server does not respond to reads", errors.Join(failures...))
+	case len(r.served()) == 0 && !mustServe:
+	case len(r.served()) == 0:
+		return a.late(checkResponds, "no server responds to reads", errors.Join(failures...))
+	case len(unusual) > 0:
+		return a.late(checkResponds, "a server does not respond to reads", errors.Join(unusual...))
 	}
-	for i := range a.objects {
-		states := map[string]any{}
-		for _, r := range readings {
-			states[r.node] = r.state[i]
-		}
-		if err := converge(withoutEqualKeys(states)); err != nil {
-			return nil, late(checkConverges, "the servers return different values", err)
-		}
-	}
-	return readings, verdict{}
+	return verdict{}
 }
 
-// readServer reads all objects at one server. The error is the first read that has failed.
-func (c *caller) readServer(node string) (r reading, err error) {
-	r.node = node
-	call := func(op operation) result {
-		got := c.call(0, op, node)
-		r.ops = append(r.ops, got.Operation)
-		return got
+// checkAgreement compares the servers that have shown a part. If they differ, the next round reads it again.
+func (a *audit) checkAgreement(r *row) verdict {
+	if !a.opt.promises(Convergence) || len(r.served()) < 2 {
+		return verdict{}
 	}
-	for _, o := range c.objects {
-		state, err := o.readAll(call)
-		if err != nil {
-			return r, describeRead(r.ops[len(r.ops)-1], err)
-		}
-		r.state = append(r.state, state)
+	err := r.compare()
+	if err == nil {
+		return verdict{}
 	}
-	return r, nil
-}
-
-// describeRead returns the error of a final read. The history already has the error of a read that has failed.
-func describeRead(op *history.Operation, err error) error {
-	if op.Status == history.OK {
-		return fmt.Errorf("%w: %v", err, op)
+	a.hasDiffered = true
+	r.forget()
+	if r.isDigest {
+		return a.late(checkConverges, "the servers have different states", err)
 	}
-	return errors.New(op.String())
-}
-
-// compareStates returns an error unless all servers return the same from Options.State.
-func (c *caller) compareStates() error {
-	op := operation{
-		function: function{name: "state", field: "Options.State"},
-		call:     func(at Call) (any, error) { return c.opt.State(at) },
-	}
-	states := map[string]any{}
-	for _, node := range c.names {
-		got := c.call(0, op, node)
-		if got.err != nil {
-			return errors.New(got.String())
-		}
-		states[node] = got.Output
-	}
-	return converge(states)
-}
-
-func converge(states map[string]any) error {
-	return check.Convergence{States: func() map[string]any { return states }}.Check(nil)
-}
-
-// withoutEqualKeys leaves out the keys on which all servers agree, so that an error shows only the others. It returns the
-// states of other workloads as they are.
-func withoutEqualKeys(states map[string]any) map[string]any {
-	var stores []map[string]string
-	nodes := slices.Sorted(maps.Keys(states))
-	for _, node := range nodes {
-		store, isStore := states[node].(map[string]string)
-		if !isStore {
-			return states
-		}
-		stores = append(stores, store)
-	}
-	rest := map[string]any{}
-	for i, node := range nodes {
-		differing := maps.Clone(stores[i])
-		maps.DeleteFunc(differing, func(key, value string) bool {
-			return !slices.ContainsFunc(stores, func(other map[string]string) bool { return other[key] != value })
-		})
-		rest[node] = differing
-	}
-	return rest
+	return a.late(checkConverges, "the servers return different values", err)
 }
 
 // writeAgain demands that each object can still be changed. It comes last, because a write can repair a replica.
-func (a *audit) writeAgain() (found verdict) {
-	round := 0
+func (a *audit) writeAgain() verdict {
 	for _, o := range a.objects {
-		var last result
-		a.repeat(func() bool {
-			round++
-			return o.finish(func(op operation) result {
-				last = a.callAny(0, op)
-				return last
-			}, a.id(round)) == nil
-		})
-		if last.err != nil {
-			waited := (a.now() - a.quiet()).Round(time.Second)
-			return verdict{checkResponds, fmt.Errorf("no server confirms a write %v after the faults, so %s\n%v", waited, noLevel, last.Operation)}
+		switch err := o.finish(a); {
+		case errors.As(err, new(lockViolation)):
+			return disorder(err)
+		case err != nil:
+			return a.late(checkResponds, "no server confirms a write", err)
 		}
 	}
 	return verdict{}
+}
+
+// insist makes new writes until some server confirms one. At the deadline it returns the last failure.
+func (a *audit) insist(write func(id string) operation) (err error) {
+	a.repeat(func() bool {
+		err = nil
+		if got := a.callAny(0, write(a.nextID())); got.err != nil {
+			err = errors.New(got.String())
+		}
+		return err == nil
+	})
+	return err
 }
 
 // describeHang says why the audit has not ended.
@@ -270,32 +253,4 @@ func (a *audit) describeHang() error {
 		return errors.New("the client that makes the final reads is down; let no fault of the script hit it")
 	}
 	return fmt.Errorf("a call has not returned; let its function end when the Call does\n%v", a.waitingFor)
-}
-
-// remark tells the summary of the test what a passing run has not shown.
-func (c *cluster) remark(caughtUp func()) {
-	add := c.parts.Programs.AddRemark
-	if missed := c.outages.mostMissed; missed > 0 {
-		caughtUp()
-		add(run.Remark{IsNote: true, Most: true, Times: missed, Text: "a server had to catch up; " +
-			"if the system has a snapshot threshold, lower it in the test to well below the number of writes that the server had missed"})
-	}
-	if !c.allServersRead && c.opt.State == nil && c.opt.promises(Convergence) {
-		add(run.Remark{IsNote: true, Text: "some servers refuse reads, so their state was not compared; set workload.Options.State"})
-	}
-	if c.members.isUnsure && c.opt.promises(Progress) {
-		add(run.Remark{IsNote: true, Text: "progress was not checked after a membership change with an unknown outcome"})
-	}
-	tried, confirmed := 0, 0
-	for _, r := range c.records {
-		if r.Invoke.Time < c.quiet() {
-			tried++
-			if r.isWrite && r.Status == history.OK {
-				confirmed++
-			}
-		}
-	}
-	if confirmed == 0 && tried > 0 {
-		add(run.Remark{Text: "no write succeeded before the faults ended, so the run shows little"})
-	}
 }

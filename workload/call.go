@@ -3,6 +3,7 @@ package workload
 import (
 	"context"
 	"errors"
+	"sync"
 	"time"
 
 	"github.com/hmdsefi/faultline/faultline"
@@ -21,7 +22,39 @@ type Call struct {
 	// Client is the client that calls. With callback nodes, use its methods Send and Await.
 	Client *faultline.Client
 
-	web *webClient
+	caller *caller // nil in a Call that a workload has not made
+	op     *operation
+}
+
+// Connection returns the calling client's connection to c.Node. The first call opens it, and it lasts as long as the client.
+// If open fails, the next call tries again. A client keeps one connection of each type for each server.
+//
+// Do not keep connections in a variable of a test file, because all clients and all runs would share it.
+func Connection[T any](c Call, open func() (T, error)) (T, error) {
+	if c.caller == nil {
+		return open()
+	}
+	kept, _ := c.caller.connections.LoadOrStore(route[T]{c.Node}, new(connection[T]))
+	return kept.(*connection[T]).get(open)
+}
+
+// route is the key of a connection.
+type route[T any] struct{ node string }
+
+type connection[T any] struct {
+	mu     sync.Mutex
+	isOpen bool
+	value  T
+}
+
+func (c *connection[T]) get(open func() (T, error)) (value T, err error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !c.isOpen {
+		c.value, err = open()
+		c.isOpen = err == nil
+	}
+	return c.value, err
 }
 
 // Refused marks an error as a refusal: the operation has had no effect, and never will. Every other error is an unknown

@@ -21,7 +21,10 @@ type caller struct {
 	process *clients.Process
 	number  int
 	timeout time.Duration
-	web     *webClient
+	rounds  int // for [caller.nextID]
+
+	web         webClient
+	connections sync.Map // see [Connection]
 
 	started    sync.WaitGroup     // the goroutines of [caller.start]
 	waitingFor *history.Operation // the latest call; may be nil
@@ -32,14 +35,18 @@ type result struct {
 	*history.Operation
 	err      error
 	redirect string // the server that a refusal has named; may be empty
+
+	isAnswered bool // it has failed because of a response, and not for the lack of one
+	isIdle     bool // the server has also sent nothing to other servers meanwhile, and has written nothing
 }
 
 // addClient adds a client of the kind that can call the servers.
 func (c *cluster) addClient(name string, main func(*caller)) {
 	number := c.clients
 	c.clients++
+	c.traffic.clients[name] = true
 	program := func(client *faultline.Client) {
-		me := &caller{cluster: c, client: client, number: number, timeout: c.times.timeout, web: new(webClient)}
+		me := &caller{cluster: c, client: client, number: number, timeout: c.times.timeout}
 		c.simulator(func() { me.process = c.parts.Clients.NewProcess(client.Node(), client.Proc) })
 		main(me)
 	}
@@ -53,14 +60,20 @@ func (c *cluster) addClient(name string, main func(*caller)) {
 // id returns the text that makes the values of a round unique.
 func (c *caller) id(round int) string { return fmt.Sprintf("c%d-%d", c.number, round) }
 
+// nextID is like [caller.id] for a client without a loop.
+func (c *caller) nextID() string {
+	c.rounds++
+	return c.id(c.rounds)
+}
+
 // call makes an operation at a server. round is the round of the client's loop, or 0 outside of a loop.
 func (c *caller) call(round int, op operation, node string) (r result) {
 	in := op.input
 	in.Node = node
 	var recorded clients.Op
-	var sent int
+	var before activity
 	c.simulator(func() {
-		recorded, sent = c.process.InvokeFor(round, op.function.name, in), c.traffic.sent[c.client.Node()]
+		recorded, before = c.process.InvokeFor(round, op.function.name, in), c.activityWith(node)
 		r.Operation = recorded.Record()
 		c.waitingFor = r.Operation
 		c.running++
@@ -68,19 +81,28 @@ func (c *caller) call(round int, op operation, node string) (r result) {
 			c.records = append(c.records, record{r.Operation, op.object, op.function.isWrite})
 		}
 	})
-	output, err := c.callFunction(op, node)
+	output, err := c.callFunction(&op, node)
 	refused, isRefused := errors.AsType[*refusal](err)
+	garbled, isGarbled := errors.AsType[unreadable](err)
 	r.err = err
 	c.simulator(func() {
+		after := c.activityWith(node)
+		isInTime := c.now()-r.Invoke.Time < c.timeout
+		r.isAnswered = err != nil && !isDialError(err) && isInTime && after.client.received > before.client.received
+		r.isIdle = r.isAnswered && after.server == before.server
 		switch {
 		case err == nil && output == "":
 			recorded.OK(nothing)
 		case err == nil:
 			recorded.OK(output)
+		case isGarbled:
+			recorded.OK(garbled)
 		case isRefused:
 			r.redirect = refused.redirect
 			recorded.Fail(err.Error())
-		case isDialError(err) && sent == c.traffic.sent[c.client.Node()]:
+		case isDialError(err) && after.client.passedOn == before.client.passedOn: // a library may have tried another connection
+			recorded.Fail(err.Error())
+		case op.function.isAnonymous && c.isHarmless(r):
 			recorded.Fail(err.Error())
 		default:
 			recorded.Unknown(err.Error())
@@ -90,14 +112,14 @@ func (c *caller) call(round int, op operation, node string) (r result) {
 	return r
 }
 
-func (c *caller) callFunction(op operation, node string) (output any, err error) {
+func (c *caller) callFunction(op *operation, node string) (output any, err error) {
 	ctx := context.Background()
 	if !c.hasCallbacks {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, c.timeout)
 		defer cancel()
 	}
-	return op.call(Call{Context: ctx, Node: node, Timeout: c.timeout, Client: c.client, web: c.web})
+	return op.call(Call{Context: ctx, Node: node, Timeout: c.timeout, Client: c.client, caller: c, op: op})
 }
 
 // learn notes that a call has returned.
@@ -105,6 +127,8 @@ func (c *cluster) learn(op operation, r result) {
 	c.running--
 	if op.object != nil {
 		op.object.learn(r.Operation)
+		c.noteStanding(op, r)
+		c.noteHabit(op, r)
 	}
 	if op.function.changesMembers && r.Status == history.Unknown {
 		c.members.isUnsure = true
@@ -113,16 +137,16 @@ func (c *cluster) learn(op operation, r result) {
 		return
 	}
 	if r.err == nil {
-		c.accepting, c.freshest = inputOf(r.Operation).Node, cmp.Or(op.readBack, c.freshest)
+		c.confirmer, c.freshest = inputOf(r.Operation).Node, cmp.Or(op.readBack, c.freshest)
 	}
-	c.outages.noteWrite(r.Operation)
+	c.outages.noteWrite(r)
 }
 
 // callAny calls the servers in turn until a server accepts. It begins with the server that has last confirmed a write.
 // It returns the last result.
 func (c *caller) callAny(round int, op operation) (r result) {
 	var node string
-	c.simulator(func() { node = c.accepting })
+	c.simulator(func() { node = c.accepting() })
 	for range c.names {
 		if r = c.call(round, op, node); r.err != nil && r.redirect != "" {
 			r = c.call(round, op, r.redirect)

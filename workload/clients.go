@@ -48,6 +48,7 @@ func (c *cluster) stayingRole(server int) role {
 			if r.IntN(4) == 3 && c.freshest != nil {
 				op = *c.freshest
 			}
+			op = c.carefully(op, c.names[server])
 			return func(me *caller, round int) { me.call(round, op, c.names[server]) }
 		},
 	}
@@ -74,6 +75,9 @@ func (c *cluster) roamingRole() role {
 			}
 			isLost = true // until the write has succeeded
 			target := node
+			if !c.isAnyServerDefinite() {
+				op = c.carefully(op, target)
+			}
 			return func(me *caller, round int) {
 				if readsDuring {
 					me.start(func() { me.readBack(round, op, reader) })

@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"reflect"
@@ -21,25 +22,30 @@ const defaultBudget = 2 * time.Minute
 // Add adds the clients and the checks of some workloads to a world. Call it once, in the setup of [faultline.Run], after the
 // servers were added. A mistake in the arguments is a setup error.
 //
-// Add also changes three defaults:
+// Add also changes the faults and two defaults:
 //
-//   - The faults are [fault.Default] and [fault.LongOutages], unless the setup calls [faultline.World.Faults].
+//   - The faults are [fault.Default] and [fault.LongOutages], unless the setup calls [faultline.World.Faults]. While
+//     [Progress] is promised, the kinds of outage among the faults also outlast its bound.
 //   - The length of a run follows from the takeover, unless [faultline.Options] has a Duration or a QuietFor. In any case
 //     the run goes on until the replicas have been compared.
 //   - The budget is two minutes, unless FAULTLINE_BUDGET or the number of seeds is set.
 func Add(w *faultline.World, opt Options, workloads ...Workload) {
-	c := &cluster{world: w, parts: world.PartsOf(w), opt: opt}
+	c := &cluster{world: w, parts: world.PartsOf(w), opt: opt, standings: map[string]standing{}, calm: calmReads{usual: habits{}}}
 	if err := c.configure(workloads); err != nil {
 		w.Sim().Misuse(fmt.Errorf("workload: %w", err))
 		return
 	}
-	observed, isRehearsal := c.parts.Rehearsal()
+	first, isRehearsal := c.parts.Rehearsal(c.outline)
 	c.traffic = watchTraffic(c.parts.Machines.Net, c.names)
+	c.lessons, _ = first.Lessons.(*lessons)
+	if c.lessons == nil { // the first run comes next, or this is it
+		c.lessons = newLessons()
+	}
 	if isRehearsal {
-		c.addRehearsal(observed)
+		c.addRehearsal(first)
 		return
 	}
-	c.times, c.allServersRead = timesOf(opt, observed), observed.AllServersRead
+	c.times = timesOf(opt, c.lessons, c.lease)
 	c.setDefaults()
 	c.outages = watchOutages(c)
 	c.addClients()
@@ -57,23 +63,29 @@ type cluster struct {
 	parts *world.World
 	opt   Options
 
-	servers        []*kernel.Node
-	names          []string // of the servers
-	hasCallbacks   bool     // the servers are callback nodes, and so are the clients
-	allServersRead bool     // in the first run
-	times          times
+	servers      []*kernel.Node
+	names        []string // of the servers
+	hasCallbacks bool     // the servers are callback nodes, and so are the clients
+	lessons      *lessons
+	times        times
 
 	objects []object
+	outline string        // says which functions and requests the objects have
+	lease   time.Duration // of the lock
 	admins  []Admin
 	clients int // how many have been added
 
 	traffic   *traffic
 	outages   *outages
-	records   []record   // of the operations on objects
-	running   int        // calls that have not returned
-	accepting string     // the server that has last confirmed a write
-	freshest  *operation // the read that shows the latest confirmed write; may be nil
+	records   []record            // of the operations on objects
+	running   int                 // calls that have not returned
+	confirmer string              // the server that has last confirmed a write; may be empty
+	freshest  *operation          // the read that shows the latest confirmed write; may be nil
+	standings map[string]standing // by the name of the server
+	calm      calmReads
 	members   membership
+
+	isUndecided bool // a search for an order has reached its limit
 }
 
 // record is an operation of the history, with what it has worked on.
@@ -95,7 +107,7 @@ func (c *cluster) configure(workloads []Workload) error {
 		return err
 	}
 	for i, w := range workloads {
-		if w == nil {
+		if value := reflect.ValueOf(w); w == nil || value.Kind() == reflect.Pointer && value.IsNil() {
 			return fmt.Errorf("workload number %d is nil", i+1)
 		}
 		if err := w.addTo(c); err != nil {
@@ -118,6 +130,9 @@ func (c *cluster) findServers() error {
 		if n == nil || n.Sim() != all.Sim {
 			return fmt.Errorf("Options.Servers[%d] is not a node of this world; pass the nodes that this call of the setup has added", i)
 		}
+		if slices.Contains(c.opt.Servers[:i], n) {
+			return fmt.Errorf("Options.Servers lists %s twice; list each server once", n.Name())
+		}
 		servers = append(servers, all.Of(n.Node))
 	}
 	if len(servers) == 0 {
@@ -130,16 +145,16 @@ func (c *cluster) findServers() error {
 		}
 		c.servers, c.names = append(c.servers, m.Node), append(c.names, m.Name())
 	}
-	c.accepting = c.names[0]
 	return nil
 }
 
-// addObject adds the object of a workload. writes are its functions that change the state.
-func (c *cluster) addObject(o object, name string, writes ...function) error {
+// addObject adds the object of a workload. outline says what its first run depends on, and writes are its functions that
+// change the state.
+func (c *cluster) addObject(o object, name, outline string, writes ...function) error {
 	if slices.ContainsFunc(c.objects, func(other object) bool { return reflect.TypeOf(other) == reflect.TypeOf(o) }) {
 		return fmt.Errorf("%s is passed twice; a test has at most one workload of each type", name)
 	}
-	c.objects = append(c.objects, o)
+	c.objects, c.outline = append(c.objects, o), c.outline+name+outline
 	for _, f := range writes {
 		c.parts.Plan.Writes = append(c.parts.Plan.Writes, f.name)
 	}
@@ -168,6 +183,9 @@ func (c *cluster) now() time.Duration { return c.parts.Sim.Now().Sub(0) }
 
 // quiet returns when the faults end. That time is known once the clients have started.
 func (c *cluster) quiet() time.Duration { return c.parts.Plan.Quiet }
+
+// accepting returns the server that is most likely to accept a write.
+func (c *cluster) accepting() string { return cmp.Or(c.confirmer, c.names[0]) }
 
 // after returns the server that follows a server, or the first server if node is none.
 func (c *cluster) after(node string) string {

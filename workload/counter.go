@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/hmdsefi/faultline/check"
 	"github.com/hmdsefi/faultline/check/linear"
@@ -18,11 +20,11 @@ type Counter struct {
 	// Get returns the count. Required.
 	Get func(c Call) (int64, error)
 
-	mistake error // in the arguments of [HTTP.Counter]
+	source
 }
 
 var (
-	incrementFunction = function{name: "increment", field: "Counter.Increment", isWrite: true}
+	incrementFunction = function{name: "increment", field: "Counter.Increment", isWrite: true, isAnonymous: true}
 	countFunction     = function{name: "count", field: "Counter.Get"}
 )
 
@@ -30,7 +32,7 @@ func (n Counter) addTo(c *cluster) error {
 	if err := cmp.Or(n.mistake, required(incrementFunction, countFunction, n.Increment != nil, n.Get != nil)); err != nil {
 		return err
 	}
-	return c.addObject(&counter{n, c}, "Counter", incrementFunction)
+	return c.addObject(&counter{n, c}, "Counter", n.requests, incrementFunction)
 }
 
 type counter struct {
@@ -39,7 +41,8 @@ type counter struct {
 }
 
 func (n *counter) increment() operation {
-	return operation{object: n, function: incrementFunction, call: withoutOutput(n.Increment), readBack: new(n.get())}
+	get := n.get()
+	return operation{object: n, function: incrementFunction, call: withoutOutput(n.Increment), readBack: &get, substitute: &get}
 }
 
 func (n *counter) get() operation {
@@ -57,27 +60,31 @@ func (n *counter) write(*rand.Rand, string, bool) operation { return n.increment
 
 func (n *counter) learn(*history.Operation) {}
 
+// rehearse reads several counts, because a response may have other small numbers.
 func (n *counter) rehearse(r *rehearsal) error {
-	isCounted := func(got *history.Operation) bool {
-		tried := slices.DeleteFunc(r.operationsOf(n), func(op *history.Operation) bool {
-			return op.Function != incrementFunction.name || op.Status == history.Fail
+	r.expect(n.get(), "0 before the first increment", func(values []string) bool { return len(values) == 0 || values[0] == "0" })
+	confirmed := 0
+	for _, increments := range []int{2, 5} {
+		for range increments {
+			r.succeed(n.increment())
+		}
+		confirmed += increments
+		least, most := confirmed, len(slices.DeleteFunc(r.operationsOf(n), func(op *history.Operation) bool {
+			return isRead(op) || op.Status == history.Fail
+		}))
+		r.expect(n.get(), fmt.Sprintf("%d after %[1]d increments", confirmed), func(values []string) bool {
+			count, err := strconv.Atoi(strings.Join(values, " "))
+			return err == nil && count >= least && count <= most
 		})
-		return outputOf[int64](got) >= 2 && outputOf[int64](got) <= int64(len(tried))
 	}
-	return inTurn(
-		func() error { return r.expectOutput(n.get(), int64(0), "before the first increment") },
-		func() error { return r.succeed(n.increment()) },
-		func() error { return r.succeed(n.increment()) },
-		func() error { return r.expect(n.get(), "2 after two increments", isCounted) },
-	)
+	return r.mistake
 }
 
-func (n *counter) readAll(call func(operation) result) (any, error) {
-	got := call(n.get())
-	return got.Output, got.err
-}
+func (n *counter) parts() []part { return []part{partOf(n.get())} }
 
-func (n *counter) finish(call func(operation) result, _ string) error { return call(n.increment()).err }
+func (n *counter) finish(a *audit) error {
+	return a.insist(func(string) operation { return n.increment() })
+}
 
 // bounds returns the checker for the counts that isChecked selects.
 func bounds(isChecked func(*history.Operation) bool) check.Counter {
@@ -88,8 +95,16 @@ func bounds(isChecked func(*history.Operation) bool) check.Counter {
 }
 
 func (n *counter) checkWritten(ops operations) error {
-	return bounds(isRead).Check(fromTheStart(ops, isRead))
+	if err := bounds(isRead).Check(fromTheStart(ops, isRead)); err != nil {
+		return overcount{err}
+	}
+	return nil
 }
+
+// overcount marks a count that is too high. It does not show which increment is to blame.
+type overcount struct{ error }
+
+func (o overcount) Unwrap() error { return o.error }
 
 func (n *counter) checkLasting(ops operations, end ending) error {
 	checker := bounds(end.isFinal)

@@ -15,6 +15,7 @@
 //
 // [Keys], [Counter], [Log], [Queue] and [Lock] each have one function for each operation. [HTTP] writes those functions from
 // requests. For gRPC, a client library or callback nodes, write them yourself: each gets a [Call] that names its server.
+// [Connection] keeps their connections.
 // An error is an unknown outcome, unless [Refused] has marked it or nothing was sent. [Admin] adds an administrative
 // operation, such as a snapshot.
 //
@@ -27,11 +28,13 @@
 // # A test
 //
 // The first run has no faults. It waits for the first election, and tries each function. If a function is wrong, the test
-// stops and shows the call. That run then pauses each server in turn to measure the takeover, from which all other times follow.
+// stops and shows the call. That run also learns where values stand in responses, and how healthy servers turn requests
+// away. It then pauses each server in turn to measure the takeover, from which all other times follow.
 //
 // In the other runs, some clients stay with their server while it is cut off or paused, and one client looks for a server that
 // accepts writes. They send bursts to both sides of a partition, and probe a server when it takes over or returns. After the faults
-// they fall silent, and a last client reads every server until the servers agree.
+// they fall silent, and a last client reads every server until the servers agree. It waits many minutes for that, unless
+// [Options.Within] sets a bound.
 //
 // The file docs/workloads.md of the repository is the guide.
 //

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/hmdsefi/faultline/workload/internal/layout"
 )
 
 // HTTP makes workloads for servers that speak HTTP. Its methods take one request for each function:
@@ -19,17 +21,19 @@ import (
 //
 // A request has a method, a path and an optional body. If it writes a value and has no {value}, the value is its body.
 //
-// A status from 200 to 299 is a success. The statuses 301, 307 and 308 are a [Redirect]. Other statuses are unknown outcomes,
-// unless they are among the Refusals, or a method gives them a meaning.
+// A status from 200 to 299 is a success, except for 202. The statuses 301, 307 and 308 are a [Redirect]. Other statuses are unknown
+// outcomes, unless they are among the Refusals, or a method gives them a meaning.
 //
-// A response can have any format that shows values as they were sent, such as plain text or JSON. Each value is unique, so
-// the workload looks for its own values in the body. Replace a function of the returned workload if that does not fit,
-// as for values in base64.
+// A response can be JSON or text, and must show values as they were sent. The first run learns where they stand in it. From then on,
+// whatever stands in that place is the value, and a success without that place fails the run. If the first run cannot tell, as for
+// values in base64, it stops the test. Replace that function of the returned workload.
 type HTTP struct {
 	// Port is the port of every server. 0 means 80.
 	Port int
 	// Refusals are the statuses that promise that the request has had no effect, such as 421.
 	Refusals []int
+	// AcceptedConfirms says that the status 202 confirms a write. HTTP itself lets a server drop a request that it has accepted.
+	AcceptedConfirms bool
 	// Header is added to every request. Without a Content-Type, a body that is a JSON object gets application/json.
 	Header http.Header
 }
@@ -40,13 +44,14 @@ var conflicts = []int{http.StatusConflict, http.StatusPreconditionFailed, http.S
 // Keys returns a key-value store. The optional requests are for Delete and then for CompareAndSwap, and "" leaves one out.
 // The requests can have {key}, {value} and {old}. get may return the whole store, so it needs no {key}.
 //
-// The status 404 means that the key has no value. The statuses 409, 412 and 423 mean that a swap has found another value.
+// The status 404 means that the key has no value. A swap that finds another value must respond with 404, 409, 412 or 423. Only a
+// response like the one that the first run has seen means that the swap has lost.
 func (h HTTP) Keys(put, get string, optional ...string) Keys {
 	p := h.parser("HTTP.Keys")
 	putRequest, getRequest := p.write(put, "key", "value"), p.read(get, "key")
 	k := Keys{
 		Put: func(c Call, key, value string) error { return putRequest.send(c, "key", key, "value", value).failure() },
-		Get: func(c Call, key string) (string, error) { return getRequest.send(c, "key", key).oneValue(key) },
+		Get: func(c Call, key string) (string, error) { return getRequest.readValue(c, key) },
 	}
 	if len(optional) > 2 {
 		p.fail(fmt.Errorf("it has %d requests; pass put, get, delete and compare-and-swap at most", 2+len(optional)))
@@ -58,34 +63,25 @@ func (h HTTP) Keys(put, get string, optional ...string) Keys {
 	if len(optional) > 1 && optional[1] != "" {
 		request := p.write(optional[1], "key", "old", "value")
 		k.CompareAndSwap = func(c Call, key, old, value string) (bool, error) {
-			r := request.send(c, "key", key, "old", old, "value", value)
-			return r.isSuccess(), r.failure(append([]int{http.StatusNotFound}, conflicts...)...)
+			x := request.send(c, "key", key, "old", old, "value", value)
+			if x.isConflict() && c.hasSeenConflict(x.gist(), "false") {
+				return false, nil
+			}
+			return x.isSuccess(), x.failure()
 		}
 	}
-	k.mistake = p.mistake
+	k.source = p.source
 	return k
 }
 
-var integer = regexp.MustCompile(`-?[0-9]+`)
-
-// Counter returns a counter. The response to get must have exactly one number. The status 404 means 0.
+// Counter returns a counter. The status 404 means 0.
 func (h HTTP) Counter(increment, get string) Counter {
 	p := h.parser("HTTP.Counter")
 	incrementRequest, getRequest := p.write(increment), p.read(get)
 	return Counter{
 		Increment: func(c Call) error { return incrementRequest.send(c).failure() },
-		Get: func(c Call) (int64, error) {
-			r := getRequest.send(c)
-			if !r.isSuccess() {
-				return 0, r.failure(http.StatusNotFound)
-			}
-			numbers := integer.FindAllString(r.body, -1)
-			if len(numbers) != 1 {
-				return 0, fmt.Errorf("the response has %d numbers; replace Counter.Get with a function that finds the count", len(numbers))
-			}
-			return strconv.ParseInt(numbers[0], 10, 64)
-		},
-		mistake: p.mistake,
+		Get:       getRequest.readNumber,
+		source:    p.source,
 	}
 }
 
@@ -94,9 +90,9 @@ func (h HTTP) Log(add, read string) Log {
 	p := h.parser("HTTP.Log")
 	appendRequest, readRequest := p.write(add, "value"), p.read(read)
 	return Log{
-		Append:  func(c Call, entry string) error { return appendRequest.send(c, "value", entry).failure() },
-		Read:    func(c Call) ([]string, error) { return readRequest.send(c).values(entryPrefix) },
-		mistake: p.mistake,
+		Append: func(c Call, entry string) error { return appendRequest.send(c, "value", entry).failure() },
+		Read:   func(c Call) ([]string, error) { return readRequest.read(c, layout.List, "") },
+		source: p.source,
 	}
 }
 
@@ -105,15 +101,16 @@ func (h HTTP) Queue(put, take string) Queue {
 	p := h.parser("HTTP.Queue")
 	putRequest, takeRequest := p.write(put, "value"), p.write(take)
 	return Queue{
-		Put:     func(c Call, item string) error { return putRequest.send(c, "value", item).failure() },
-		Take:    func(c Call) (string, error) { return takeRequest.send(c).oneValue(itemPrefix) },
-		mistake: p.mistake,
+		Put:    func(c Call, item string) error { return putRequest.send(c, "value", item).failure() },
+		Take:   func(c Call) (string, error) { return takeRequest.readValue(c, "") },
+		source: p.source,
 	}
 }
 
 // Lock returns a lock without tokens. In the requests, {value} is the owner. holder may be "".
 //
-// The statuses 409, 412 and 423 mean that another owner holds the lock. The status 404 means that the lock is free.
+// The statuses 409, 412 and 423 mean that another owner holds the lock. The status 404 means that the lock is free. Such a
+// status is a successful release only if the first run has seen it for an owner that does not hold the lock.
 func (h HTTP) Lock(acquire, release, holder string) Lock {
 	p := h.parser("HTTP.Lock")
 	acquireRequest, releaseRequest := p.write(acquire, "value"), p.write(release, "value")
@@ -126,17 +123,21 @@ func (h HTTP) Lock(acquire, release, holder string) Lock {
 			return 0, r.failure()
 		},
 		Release: func(c Call, owner string) error {
-			return releaseRequest.send(c, "value", owner).failure(append([]int{http.StatusNotFound}, conflicts...)...)
+			x := releaseRequest.send(c, "value", owner)
+			if x.isConflict() && c.hasSeenConflict(strconv.Itoa(x.status)) {
+				return nil
+			}
+			return x.failure()
 		},
 	}
 	if holder != "" {
 		request := p.read(holder)
 		l.Holder = func(c Call) (string, int64, error) {
-			owner, err := request.send(c).oneValue(ownerPrefix)
+			owner, err := request.readValue(c, "")
 			return owner, 0, err
 		}
 	}
-	l.mistake = p.mistake
+	l.source = p.source
 	return l
 }
 
@@ -156,11 +157,17 @@ func (h HTTP) Send(c Call, request string) (body string, err error) {
 	return response.body, response.failure()
 }
 
-// parser reads the requests of one workload, and keeps the first mistake.
+// source says what a method of [HTTP] has made a workload from. It is zero for other workloads.
+type source struct {
+	requests string
+	mistake  error // the first one in the arguments
+}
+
+// parser reads the requests of one workload.
 type parser struct {
 	HTTP
-	method  string
-	mistake error
+	source
+	method string
 }
 
 func (h HTTP) parser(method string) *parser { return &parser{HTTP: h, method: method} }
@@ -171,6 +178,7 @@ var placeholder = regexp.MustCompile(`\{([A-Za-z]+)\}`)
 
 // read returns a request that changes nothing. It may have some placeholders.
 func (p *parser) read(text string, allowed ...string) request {
+	p.requests += text + "\n"
 	r, err := p.split(text)
 	if err != nil {
 		p.fail(err)

@@ -24,13 +24,13 @@ type Keys struct {
 	// CompareAndSwap sets a key if its value is old, which is never "". It may be nil.
 	CompareAndSwap func(c Call, key, old, value string) (swapped bool, err error)
 
-	mistake error // in the arguments of [HTTP.Keys]
+	source
 }
 
 var (
 	putFunction    = function{name: "put", field: "Keys.Put", isWrite: true}
 	getFunction    = function{name: "get", field: "Keys.Get"}
-	deleteFunction = function{name: "delete", field: "Keys.Delete", isWrite: true}
+	deleteFunction = function{name: "delete", field: "Keys.Delete", isWrite: true, isAnonymous: true}
 	// A swap that fails may be only a read, so it shows no progress.
 	casFunction = function{name: "cas", field: "Keys.CompareAndSwap"}
 )
@@ -39,7 +39,8 @@ func (k Keys) addTo(c *cluster) error {
 	if err := cmp.Or(k.mistake, required(putFunction, getFunction, k.Put != nil, k.Get != nil)); err != nil {
 		return err
 	}
-	return c.addObject(&keys{Keys: k, cluster: c, seen: map[string]string{}}, "Keys", putFunction, deleteFunction)
+	outline := fmt.Sprint(k.requests, k.Delete != nil, k.CompareAndSwap != nil)
+	return c.addObject(&keys{Keys: k, seen: map[string]string{"k0": ""}, cluster: c}, "Keys", outline, putFunction, deleteFunction)
 }
 
 // Operations meet on the hot keys. The cold keys are seldom overwritten, so they keep their damage until the final reads.
@@ -53,7 +54,7 @@ const (
 type keys struct {
 	Keys
 	cluster *cluster
-	seen    map[string]string // for each key that may have been written, the value that a client has last seen
+	seen    map[string]string // for each key that was called, the value that a client has last seen
 }
 
 func drawKey(r *rand.Rand) string {
@@ -74,9 +75,15 @@ func (k *keys) get(key string) operation {
 	return operation{object: k, function: getFunction, input: input{Key: key}, call: call}
 }
 
-func (k *keys) delete(key string) operation {
-	call := withoutOutput(func(c Call) error { return k.Delete(c, key) })
-	return operation{object: k, function: deleteFunction, input: input{Key: key}, call: call, readBack: new(k.get(key))}
+func (k *keys) delete(key, id string) operation {
+	return operation{
+		object:     k,
+		function:   deleteFunction,
+		input:      input{Key: key},
+		call:       withoutOutput(func(c Call) error { return k.Delete(c, key) }),
+		readBack:   new(k.get(key)),
+		substitute: new(k.put(key, id)),
+	}
 }
 
 func (k *keys) cas(key, old, id string) operation {
@@ -91,7 +98,7 @@ func (k *keys) random(r *rand.Rand, id string) operation {
 	case n < 4:
 		return k.get(key)
 	case n == 7 && k.Delete != nil:
-		return k.delete(key)
+		return k.delete(key, id)
 	case n >= 5 && k.CompareAndSwap != nil && k.seen[key] != "":
 		return k.cas(key, k.seen[key], id)
 	}
@@ -113,81 +120,79 @@ func (k *keys) learn(op *history.Operation) {
 		k.seen[in.Key] = outputOf[string](op)
 	case op.Status == history.OK && isWritten:
 		k.seen[in.Key] = value
-	case op.Status != history.Fail:
+	default:
 		k.seen[in.Key] += ""
 	}
 }
 
 // writtenBy returns the value that an operation writes if it takes effect. A delete writes "".
 func writtenBy(op *history.Operation) (value string, isWritten bool) {
-	hasLostSwap := op.Function == casFunction.name && op.Status == history.OK && !outputOf[bool](op)
-	return inputOf(op).Value, op.Function != getFunction.name && !hasLostSwap
+	return inputOf(op).Value, !isRead(op)
 }
 
+// rehearse reads a value that is neither the first of its key nor the latest of the store. So the responses show
+// which of their values is the current one.
 func (k *keys) rehearse(r *rehearsal) error {
-	const key, otherKey = "k0", "k1"
-	put := k.put(key, r.nextID())
-	steps := []func() error{
-		func() error { return r.succeed(put) },
-		func() error { return r.succeed(k.put(otherKey, r.nextID())) },
-		func() error { return r.expectOutput(k.get(key), put.input.Value, "after a put") },
-		func() error { return r.expectOutput(k.get("k2"), "", "for a key without a value") },
-	}
+	const key, otherKey, unusedKey, noValue = "k0", "k1", "k2", "for a key without a value"
+	first, second, other := k.put(key, r.nextID()), k.put(key, r.nextID()), k.put(otherKey, r.nextID())
+	r.succeed(first)
+	r.expectOutput(k.get(key), first.input.Value, "after a put")
+	r.expectOutput(k.get(unusedKey), "", noValue)
+	r.succeed(second)
+	r.succeed(other)
+	r.expectOutput(k.get(key), second.input.Value, "after a second put")
+	r.expectOutput(k.get(otherKey), other.input.Value, "after a put")
+	r.expectOutput(k.get(unusedKey), "", noValue)
+	r.sampleEachServer(k.get(unusedKey), "")
 	if k.CompareAndSwap != nil {
-		swap := k.cas(key, put.input.Value, r.nextID())
-		steps = append(steps,
-			func() error {
-				return r.expectOutput(k.cas(key, key+"-c0-0", r.nextID()), false, "for a wrong old value")
-			},
-			func() error { return r.expectOutput(swap, true, "for the right old value") },
-			func() error { return r.expectOutput(k.get(key), swap.input.Value, "after a swap") },
-		)
+		k.rehearseSwap(r, key, second.input.Value)
+		r.sample(k.cas(unusedKey, first.input.Value, r.nextID()), false)
 	}
 	if k.Delete != nil {
-		steps = append(steps,
-			func() error { return r.succeed(k.delete(key)) },
-			func() error { return r.expectOutput(k.get(key), "", "after a delete") },
-			func() error { return r.succeed(k.delete(key)) },
-		)
+		r.succeed(k.delete(key, r.nextID()))
+		r.expectOutput(k.get(key), "", "after a delete")
+		r.succeed(k.delete(key, r.nextID()))
 	}
-	return inTurn(steps...)
+	if k.Delete != nil && k.CompareAndSwap != nil {
+		r.sample(k.cas(key, first.input.Value, r.nextID()), false)
+	}
+	return r.mistake
 }
 
-// inTurn calls functions up to the first error.
-func inTurn(steps ...func() error) error {
-	for _, step := range steps {
-		if err := step(); err != nil {
+// rehearseSwap lets the swap that wins go first. It finds the server of the key, so that no other server shows what a loss looks like.
+func (k *keys) rehearseSwap(r *rehearsal, key, value string) {
+	swap := k.cas(key, value, r.nextID())
+	r.expectOutput(swap, true, "for the right old value")
+	r.expectOutput(k.get(key), swap.input.Value, "after a swap")
+	r.succeed(k.put(key, r.nextID()))
+	r.expectOutput(k.cas(key, key+"-c0-0", r.nextID()), false, "for a wrong old value")
+}
+
+func (k *keys) parts() (parts []part) {
+	for _, key := range slices.Sorted(maps.Keys(k.seen)) {
+		parts = append(parts, part{read: func(v *visit) (any, error) {
+			got := v.call(k.get(key))
+			return keyValue{key, outputOf[string](got.Operation)}.String(), got.err
+		}})
+	}
+	return parts
+}
+
+func (k *keys) finish(a *audit) error {
+	var names []string
+	a.simulator(func() { names = slices.Sorted(maps.Keys(k.seen)) })
+	for _, key := range names {
+		if err := a.insist(func(id string) operation { return k.put(key, id) }); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (k *keys) readAll(call func(operation) result) (any, error) {
-	var names []string
-	k.cluster.simulator(func() { names = slices.Sorted(maps.Keys(k.seen)) })
-	if len(names) == 0 {
-		names = []string{"k0"} // the server must still respond
-	}
-	values := map[string]string{}
-	for _, key := range names {
-		got := call(k.get(key))
-		if got.err != nil {
-			return nil, got.err
-		}
-		if value := outputOf[string](got.Operation); value != "" {
-			values[key] = value
-		}
-	}
-	return values, nil
-}
-
-func (k *keys) finish(call func(operation) result, id string) error { return call(k.put("k0", id)).err }
-
 // keyValue is a value under a key.
 type keyValue struct{ key, value string }
 
-func (kv keyValue) String() string { return kv.key + " = " + kv.value }
+func (kv keyValue) String() string { return kv.key + " = " + cmp.Or(kv.value, nothing.String()) }
 
 func (k *keys) checkWritten(ops operations) error {
 	wrote := func(op *history.Operation) (any, bool) {

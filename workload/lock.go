@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"time"
@@ -12,6 +13,7 @@ import (
 	"github.com/hmdsefi/faultline/check"
 	"github.com/hmdsefi/faultline/check/linear"
 	"github.com/hmdsefi/faultline/history"
+	"github.com/hmdsefi/faultline/kernel"
 )
 
 // Lock is a lock or a lease that is free at first. Each attempt to acquire it has a new owner, whose name consists of
@@ -28,10 +30,11 @@ type Lock struct {
 	// one owner's hold, but need not grow. It may be 0.
 	Holder func(c Call) (owner string, token int64, err error)
 	// Lease is how long an owner may rely on the lock, from its call of Acquire. 0 means until it releases the lock. Subtract
-	// what your clients allow for clocks that drift. A lease can end at any later time, so Holder must be nil.
+	// what your clients allow for clocks that drift. A lease can end at any later time, so Holder must be nil. Some owners never
+	// release their lease. It must last while they rely on it, and must end within 15 minutes after that.
 	Lease time.Duration
 
-	mistake error // in the arguments of [HTTP.Lock]
+	source
 }
 
 var (
@@ -43,22 +46,24 @@ var (
 const ownerPrefix = "owner"
 
 func (l Lock) addTo(c *cluster) error {
-	switch err := cmp.Or(l.mistake, required(acquireFunction, releaseFunction, l.Acquire != nil, l.Release != nil)); {
+	missing := required(acquireFunction, releaseFunction, l.Acquire != nil, l.Release != nil)
+	switch err := cmp.Or(l.mistake, missing, checkDuration("Lock.Lease", l.Lease, longestOption)); {
 	case err != nil:
 		return err
 	case c.opt.Level == Eventual:
 		return errors.New("a lock cannot have the level Eventual, because two owners must never hold it; use StaleReads")
-	case l.Lease < 0:
-		return fmt.Errorf("Lock.Lease is %v; it must not be negative", l.Lease)
 	case l.Lease > 0 && l.Holder != nil:
 		return errors.New("Lock.Holder cannot be checked with a Lock.Lease, which can end at any time; remove Holder")
 	}
-	return c.addObject(&lock{Lock: l, cluster: c}, "Lock", acquireFunction, releaseFunction)
+	c.lease = l.Lease
+	outline := fmt.Sprint(l.requests, l.Holder != nil)
+	return c.addObject(&lock{Lock: l, cluster: c, keepers: c.parts.Sim.Stream("workload/lease")}, "Lock", outline, acquireFunction, releaseFunction)
 }
 
 type lock struct {
 	Lock
 	cluster *cluster
+	keepers kernel.Stream
 	holder  string   // the owner that clients believe to hold the lock; may be empty
 	unsure  []string // owners whose Acquire has an unknown outcome, and so may take effect at any time
 	isBusy  bool     // the last Acquire was refused
@@ -114,10 +119,13 @@ func (l *lock) random(r *rand.Rand, id string) operation {
 
 // write releases the lock if some owner may hold it, and acquires it otherwise. A burst only releases it for owners that
 // have never held it, because each acquire with an unknown outcome can block the lock.
-func (l *lock) write(_ *rand.Rand, id string, isBulk bool) operation {
-	switch {
-	case isBulk:
+// While an owner keeps its lease, such releases show that the system makes progress.
+func (l *lock) write(r *rand.Rand, id string, isBulk bool) operation {
+	switch isKept := l.keeps(l.holder); {
+	case isBulk, isKept && r.IntN(2) == 0:
 		return l.release(ownerPrefix + "-" + id)
+	case isKept:
+		return l.acquire(id)
 	case l.holder != "":
 		return l.release(l.holder)
 	case l.isBusy && len(l.unsure) > 0:
@@ -146,51 +154,64 @@ func (l *lock) learn(op *history.Operation) {
 	}
 }
 
+// rehearse acquires the lock first. So the releases that must change nothing reach the server that leads.
 func (l *lock) rehearse(r *rehearsal) error {
 	first, second := l.acquire(r.nextID()), l.acquire(r.nextID())
-	expectHolder := func(owner, after string) error {
-		if l.Holder == nil {
-			return nil
+	expectHolder := func(owner, after string) {
+		if l.Holder != nil {
+			r.expectOutput(l.read(), owner, after)
 		}
-		return r.expect(l.read(), fmt.Sprintf("%q %s", owner, after), func(got *history.Operation) bool { return outputOf[hold](got).Owner == owner })
 	}
-	return inTurn(
-		func() error {
-			if err := r.succeed(l.release(first.input.Value)); err != nil {
-				return fmt.Errorf("%w\nit must also succeed for an owner that does not hold the lock", err)
-			}
-			return nil
-		},
-		func() error { return r.succeed(first) },
-		func() error { return expectHolder(first.input.Value, "after that owner has acquired the lock") },
-		func() error { return r.succeed(l.release(first.input.Value)) },
-		func() error { return expectHolder("", "after a release") },
-		func() error { return r.succeed(second) },
-		func() error { return r.succeed(l.release(second.input.Value)) },
-	)
+	releaseInVain := func(owner string) {
+		r.expect(l.release(owner), "nil for an owner that does not hold the lock", func([]string) bool { return true })
+	}
+	r.succeed(first)
+	expectHolder(first.input.Value, "after that owner has acquired the lock")
+	releaseInVain(ownerPrefix + "-" + r.nextID())
+	r.succeed(l.release(first.input.Value))
+	expectHolder("", "after a release")
+	releaseInVain(first.input.Value)
+	releaseInVain(ownerPrefix + "-" + r.nextID())
+	r.succeed(second)
+	expectHolder(second.input.Value, "after that owner has acquired the lock")
+	r.succeed(l.release(second.input.Value))
+	return r.mistake
 }
 
-func (l *lock) readAll(call func(operation) result) (any, error) {
+func (l *lock) parts() []part {
 	if l.Holder == nil {
-		return nil, nil
+		return nil
 	}
-	got := call(l.read())
-	return got.Output, got.err
+	return []part{partOf(l.read())}
 }
 
-// finish releases the lock for every owner that may hold it, and acquires it.
-func (l *lock) finish(call func(operation) result, id string) error {
-	var owners []string
-	l.cluster.simulator(func() { owners = l.possibleHolders() })
-	for _, owner := range owners {
-		if err := call(l.release(owner)).err; err != nil {
-			return err
+// finish releases the lock for every owner that may hold it, and acquires it. It waits for the end of a lease that is kept.
+func (l *lock) finish(a *audit) (err error) {
+	acquire := func() bool {
+		got := a.callAny(0, l.acquire(a.nextID()))
+		if err = nil; got.err != nil {
+			err = errors.New(got.String())
 		}
+		return err == nil
 	}
-	return call(l.acquire(id)).err
+	if l.Lease == 0 || !l.contest(a, acquire) {
+		a.repeat(func() bool {
+			var owners []string
+			a.simulator(func() { owners = l.possibleHolders() })
+			for _, owner := range owners {
+				a.retry(func() bool { return a.callAny(0, l.release(owner)).err == nil })
+			}
+			a.retry(acquire)
+			return err == nil
+		})
+	}
+	if err == nil {
+		a.simulator(func() { err = l.checkExclusion() })
+	}
+	return err
 }
 
-// possibleHolders returns the owners that may hold the lock if it keeps its promise.
+// possibleHolders returns the owners that may hold the lock if it keeps its promise, and that are willing to release it.
 func (l *lock) possibleHolders() []string {
 	isHeld := map[string]bool{}
 	for _, op := range l.cluster.operationsOf(l) {
@@ -199,6 +220,9 @@ func (l *lock) possibleHolders() []string {
 		} else if op.Function == releaseFunction.name && op.Status == history.OK && l.cluster.mustLast(op) && !slices.Contains(l.unsure, owner) {
 			delete(isHeld, owner)
 		}
+	}
+	if l.keeps(l.holder) {
+		delete(isHeld, l.holder)
 	}
 	return slices.Sorted(maps.Keys(isHeld))
 }
@@ -224,7 +248,7 @@ func checkTokens(ops operations) error {
 		}
 		other := cmp.Or(first[h.Owner], op)
 		first[h.Owner] = other
-		if err := converge(map[string]any{"the first read": other.Output, "the second read": h}); err != nil {
+		if other.Output != h {
 			return fmt.Errorf("one hold has two tokens: %v, but %v", other, op)
 		}
 	}
@@ -235,21 +259,38 @@ func checkTokens(ops operations) error {
 func (l *lock) checkLasting(operations, ending) error { return nil }
 
 func (l *lock) checkOrder(ops operations, linearize linearizer) error {
-	exclusion := check.Lock{
-		Acquired: func(op *history.Operation) (check.Hold, bool) {
-			h := outputOf[hold](op)
-			return check.Hold{Key: "the lock", Owner: h.Owner, Token: h.Token, Lease: l.Lease}, op.Function == acquireFunction.name
-		},
-		Released: func(op *history.Operation) (key, owner string, ok bool) {
-			return "the lock", inputOf(op).Value, op.Function == releaseFunction.name
-		},
+	if err := l.checkExclusion(); err != nil || l.Lease > 0 {
+		return err
 	}
-	err := exclusion.Check(ops)
-	if err == nil && l.Lease == 0 {
-		err = linearize(lockModel(ops), ops)
-	}
-	if err != nil {
+	if err := linearize(lockModel(ops), ops); err != nil {
 		return lockViolation{err}
+	}
+	return nil
+}
+
+// checkExclusion demands that no two owners hold the lock at once, and that the tokens grow. Without the promise
+// of persistence, it compares only the holds between one crash or restart and the next.
+func (l *lock) checkExclusion() error {
+	var breaks []uint64
+	if !l.cluster.opt.promises(Persistence) {
+		breaks = l.cluster.outages.breaks
+	}
+	ops := slices.Values(l.cluster.operationsOf(l))
+	var from uint64
+	for _, to := range append(slices.Clip(breaks), math.MaxUint64) {
+		exclusion := check.Lock{
+			Acquired: func(op *history.Operation) (check.Hold, bool) {
+				h, isWithin := outputOf[hold](op), op.Invoke.Event > from && op.Return.Event < to
+				return check.Hold{Key: "the lock", Owner: h.Owner, Token: h.Token, Lease: l.Lease}, op.Function == acquireFunction.name && isWithin
+			},
+			Released: func(op *history.Operation) (key, owner string, ok bool) {
+				return "the lock", inputOf(op).Value, op.Function == releaseFunction.name
+			},
+		}
+		if err := exclusion.Check(ops); err != nil {
+			return lockViolation{err}
+		}
+		from = to
 	}
 	return nil
 }

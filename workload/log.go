@@ -19,7 +19,7 @@ type Log struct {
 	// Read returns all entries in their order. Required.
 	Read func(c Call) (entries []string, err error)
 
-	mistake error // in the arguments of [HTTP.Log]
+	source
 }
 
 var (
@@ -33,7 +33,7 @@ func (l Log) addTo(c *cluster) error {
 	if err := cmp.Or(l.mistake, required(appendFunction, readFunction, l.Append != nil, l.Read != nil)); err != nil {
 		return err
 	}
-	return c.addObject(&log{l}, "Log", appendFunction)
+	return c.addObject(&log{l}, "Log", l.requests, appendFunction)
 }
 
 type log struct{ Log }
@@ -74,27 +74,27 @@ func (l *log) write(_ *rand.Rand, id string, _ bool) operation { return l.append
 
 func (l *log) learn(*history.Operation) {}
 
+// rehearse accepts any order and any repeat, which the other runs explain better.
 func (l *log) rehearse(r *rehearsal) error {
-	first, second := l.append(r.nextID()), l.append(r.nextID())
-	hasBoth := func(got *history.Operation) bool {
-		all := outputOf[entries](got)
-		return slices.Contains(all, first.input.Value) && slices.Contains(all, second.input.Value)
+	r.expect(l.read(), "an empty log at first", func(values []string) bool { return len(values) == 0 })
+	var appended []string
+	for _, appends := range []int{1, 2} {
+		for range appends {
+			op := l.append(r.nextID())
+			r.succeed(op)
+			appended = append(appended, op.input.Value)
+		}
+		want := slices.Sorted(slices.Values(appended))
+		r.expect(l.read(), fmt.Sprintf("%q after their appends", appended), func(values []string) bool {
+			return slices.Equal(slices.Compact(slices.Sorted(slices.Values(values))), want)
+		})
 	}
-	return inTurn(
-		func() error { return r.succeed(first) },
-		func() error { return r.succeed(second) },
-		func() error {
-			return r.expect(l.read(), fmt.Sprintf("%q and %q after both were appended", first.input.Value, second.input.Value), hasBoth)
-		},
-	)
+	return r.mistake
 }
 
-func (l *log) readAll(call func(operation) result) (any, error) {
-	got := call(l.read())
-	return got.Output, got.err
-}
+func (l *log) parts() []part { return []part{partOf(l.read())} }
 
-func (l *log) finish(call func(operation) result, id string) error { return call(l.append(id)).err }
+func (l *log) finish(a *audit) error { return a.insist(l.append) }
 
 // contents returns the checker for the reads that isChecked selects. It ignores the order of the entries.
 func contents(isChecked func(*history.Operation) bool) check.Set {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/faultline"
+	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/workload"
 )
 
@@ -30,25 +31,28 @@ func TestWrongArguments(t *testing.T) {
 		opt       workload.Options
 		workloads []workload.Workload
 	}{
-		"nothing is written":                      {},
-		"workload number 2 is nil":                {workloads: []workload.Workload{keys, nil}},
-		"Keys is passed twice":                    {workloads: []workload.Workload{keys, keys}},
-		"Keys.Get is nil":                         {workloads: []workload.Workload{workload.Keys{Put: keys.Put}}},
-		"Admin.Name is empty":                     {workloads: []workload.Workload{keys, workload.Admin{}}},
-		`Admin.Do of "compact" is nil`:            {workloads: []workload.Workload{keys, workload.Admin{Name: "compact"}}},
-		"Lock.Holder cannot be checked":           {workloads: []workload.Workload{lease}},
-		"a lock cannot have the level Eventual":   {opt: eventual, workloads: []workload.Workload{lease}},
-		"Options.Level is 7":                      {opt: workload.Options{Level: 7}},
-		"drop Persistence for a store in memory":  {opt: workload.Options{Without: workload.Durability}},
-		"drop Durability too":                     {opt: workload.Options{Level: workload.Eventual, Without: workload.Convergence}},
-		"each must be from 0 to 24h":              {opt: workload.Options{Timeout: -1}},
-		"Options.Servers[0] is not a node":        {opt: workload.Options{Servers: []*faultline.Node{nil}}},
-		`"/kv/{key}" is not a request`:            {workloads: []workload.Workload{api.Keys("/kv/{key}", "GET /")}},
-		`the request "PUT /kv" lacks {key}`:       {workloads: []workload.Workload{api.Keys("PUT /kv", "GET /")}},
-		"unknown placeholder {id}; it can have {": {workloads: []workload.Workload{api.Keys("PUT /{key}", "GET /{id}")}},
-		`the request "POST /log x" lacks {value}`: {workloads: []workload.Workload{api.Log("POST /log x", "GET /log")}},
-		"HTTP.Refusals is [200]":                  {workloads: []workload.Workload{workload.HTTP{Refusals: []int{200}}.Counter("POST /", "GET /")}},
-		"HTTP cannot reach callback nodes":        {workloads: []workload.Workload{keys}},
+		"nothing is written":                                    {},
+		"workload number 2 is nil":                              {workloads: []workload.Workload{keys, nil}},
+		"Keys is passed twice":                                  {workloads: []workload.Workload{keys, keys}},
+		"Keys.Get is nil":                                       {workloads: []workload.Workload{workload.Keys{Put: keys.Put}}},
+		"Admin.Name is empty":                                   {workloads: []workload.Workload{keys, workload.Admin{}}},
+		`Admin.Do of "compact" is nil`:                          {workloads: []workload.Workload{keys, workload.Admin{Name: "compact"}}},
+		"Lock.Holder cannot be checked":                         {workloads: []workload.Workload{lease}},
+		"a lock cannot have the level Eventual":                 {opt: eventual, workloads: []workload.Workload{lease}},
+		"Options.Level is 7":                                    {opt: workload.Options{Level: 7}},
+		"drop Persistence for a store in memory":                {opt: workload.Options{Without: workload.Durability}},
+		"drop Durability too":                                   {opt: workload.Options{Level: workload.Eventual, Without: workload.Convergence}},
+		"Options.Timeout is -1ns; it must be from 0 to 24h":     {opt: workload.Options{Timeout: -1}},
+		"Options.Timeout is 2ns; it must be at least 1ms":       {opt: workload.Options{Timeout: 2}},
+		"Options.Takeover is 24h0m0s; it must be from 0 to 15m": {opt: workload.Options{Takeover: 24 * time.Hour}},
+		"workload number 1 is nil":                              {workloads: []workload.Workload{(*workload.Keys)(nil)}},
+		"Options.Servers[0] is not a node":                      {opt: workload.Options{Servers: []*faultline.Node{nil}}},
+		`"/kv/{key}" is not a request`:                          {workloads: []workload.Workload{api.Keys("/kv/{key}", "GET /")}},
+		`the request "PUT /kv" lacks {key}`:                     {workloads: []workload.Workload{api.Keys("PUT /kv", "GET /")}},
+		"unknown placeholder {id}; it can have {":               {workloads: []workload.Workload{api.Keys("PUT /{key}", "GET /{id}")}},
+		`the request "POST /log x" lacks {value}`:               {workloads: []workload.Workload{api.Log("POST /log x", "GET /log")}},
+		"HTTP.Refusals is [200]":                                {workloads: []workload.Workload{workload.HTTP{Refusals: []int{200}}.Counter("POST /", "GET /")}},
+		"HTTP cannot reach callback nodes":                      {workloads: []workload.Workload{keys}},
 	} {
 		wantSetupError(t, faultline.Options{}, func(w *faultline.World) {
 			newStore(w, design{})
@@ -57,6 +61,19 @@ func TestWrongArguments(t *testing.T) {
 	}
 	add := func(w *faultline.World) { workload.Add(w, workload.Options{}, newStore(w, design{}).keys()) }
 	wantSetupError(t, faultline.Options{}, func(w *faultline.World) { workload.Add(w, workload.Options{}, keys) }, "there are no servers")
+	wantSetupError(t, faultline.Options{Duration: time.Millisecond}, add, "gives the faults only 750µs; raise Duration")
+	wantSetupError(t, faultline.Options{}, func(w *faultline.World) {
+		n := w.Servers(1, func(*faultline.Node) kernel.Handler { return nil })[0]
+		workload.Add(w, workload.Options{Servers: []*faultline.Node{n, n}}, keys)
+	}, "Options.Servers lists n1 twice")
+	wantSetupError(t, faultline.Options{}, func(w *faultline.World) {
+		workload.Add(w, workload.Options{Timeout: time.Millisecond}, newStore(w, design{}).keys())
+	}, "Options.Timeout is only 1ms")
+	for _, name := range []string{"keys", "counter", "log", "queue"} {
+		wantSetupError(t, faultline.Options{}, func(w *faultline.World) {
+			workload.Add(w, workload.Options{}, newStore(w, design{skipsDisk: true}).workloads(name)...)
+		}, "no simulated disk was written", "faultline vet")
+	}
 	wantSetupError(t, faultline.Options{QuietFor: -1}, add, "QuietFor says that there is none")
 	wantSetupError(t, faultline.Options{}, func(w *faultline.World) {
 		add(w)
@@ -87,10 +104,10 @@ func TestWrongFunctionsStopTheTest(t *testing.T) {
 			k.CompareAndSwap = func(c workload.Call, key, _, value string) (bool, error) { return true, k.Put(c, key, value) }
 			return k
 		},
-		"Counter.Get does not return 2 after two increments": func(s *store) workload.Workload {
+		"Counter.Get does not return 2 after 2 increments": func(s *store) workload.Workload {
 			return workload.Counter{Increment: s.counter().Increment, Get: func(workload.Call) (int64, error) { return 0, nil }}
 		},
-		"only 2 of 20 calls of Counter.Increment succeed": func(s *store) workload.Workload {
+		"of 20 calls of Counter.Increment succeed": func(s *store) workload.Workload {
 			calls := 0
 			return workload.Counter{Get: s.counter().Get, Increment: func(c workload.Call) error {
 				if calls++; calls%10 != 0 {
@@ -111,7 +128,7 @@ func TestWrongFunctionsStopTheTest(t *testing.T) {
 	} {
 		wantSetupError(t, faultline.Options{}, func(w *faultline.World) {
 			workload.Add(w, workload.Options{}, wrong(newStore(w, design{})))
-		}, "in the first run, which has no faults", want, "at n1")
+		}, "in the first run, which has no faults", want, "at n")
 	}
 	wantSetupError(t, faultline.Options{}, func(w *faultline.World) {
 		admin := workload.Admin{Name: "compact", Do: func(workload.Call, string) error { return errWrong }}

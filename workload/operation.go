@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"iter"
 	"math/rand/v2"
+	"strings"
 
 	"github.com/hmdsefi/faultline/history"
 )
@@ -15,7 +16,7 @@ type Workload interface {
 }
 
 // object is what a workload other than [Admin] works on in one run. Its methods run within the simulator, apart from
-// rehearse, readAll and finish, which make calls.
+// rehearse and finish, which make calls.
 type object interface {
 	// random returns any operation. id differs for each operation of a run, and is like "c2-17".
 	random(r *rand.Rand, id string) operation
@@ -26,10 +27,10 @@ type object interface {
 
 	// rehearse tries each function, and returns an error if a function is wrong.
 	rehearse(r *rehearsal) error
-	// readAll returns what the servers must agree on at the end.
-	readAll(call func(operation) result) (state any, err error)
-	// finish makes the last write of a run.
-	finish(call func(operation) result, id string) error
+	// parts returns what the servers must agree on at the end.
+	parts() []part
+	// finish shows that each part can still be changed. It makes the last writes of a run.
+	finish(a *audit) error
 
 	// checkWritten checks that reads return only what was written.
 	checkWritten(ops operations) error
@@ -49,6 +50,11 @@ type operation struct {
 	input    input
 	call     func(Call) (output any, err error)
 	readBack *operation // shows the effect of a write; may be nil
+
+	// substitute takes the place of an anonymous write. Its outcome shows later, or it changes nothing.
+	substitute *operation
+	// isRight says which output the first run expects, as [valuesOf] writes it. It is nil otherwise.
+	isRight func(values []string) bool
 }
 
 // function is one of the user's functions.
@@ -57,6 +63,7 @@ type function struct {
 	field   string // in the user's test, such as "Keys.Put"
 	isWrite bool   // its success shows that the system makes progress
 
+	isAnonymous    bool // it writes no value of its own, see unknown.go
 	changesMembers bool
 }
 
@@ -90,6 +97,19 @@ func inputOf(op *history.Operation) input {
 func outputOf[T any](op *history.Operation) T {
 	output, _ := op.Output.(T)
 	return output
+}
+
+// valuesOf returns the values in the output of a call.
+func valuesOf(output any) []string {
+	switch o := output.(type) {
+	case nil, empty:
+		return nil
+	case entries:
+		return o
+	case hold:
+		return strings.Fields(o.Owner)
+	}
+	return []string{fmt.Sprint(output)}
 }
 
 // empty is the type of nothing.

@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"time"
@@ -28,9 +29,10 @@ type Options struct {
 	Takeover time.Duration
 	// Timeout is how long a client waits for a response. 0 means two takeovers, and at least two seconds.
 	Timeout time.Duration
-	// Within is how soon a connected majority must confirm a write, and how soon the replicas must converge after
-	// the faults. 0 means 20 seconds and ten takeovers. That default also grows by the time that the faults have lasted,
-	// because an exponential backoff can wait that long.
+	// Within is how soon a connected majority must confirm a write, and how soon the servers must recover and converge
+	// after the faults. With 0, a majority gets 20 seconds, ten takeovers and two leases, and recovery gets 15 minutes more.
+	// Both also grow by the time that the faults have lasted, because an exponential backoff can wait that long.
+	// Some outages outlast the bound on progress, so a larger bound makes longer runs.
 	Within time.Duration
 }
 
@@ -64,11 +66,13 @@ const (
 	// Durability promises that confirmed writes last. Only the level [Eventual] can drop it.
 	Durability Promise = 1 << iota
 	// Persistence promises that they also last through the restart of servers. A store in memory must drop it. The order of
-	// operations is then checked up to the first crash, and only the writes after the last restart must last.
+	// operations is then checked up to the first crash, and only the writes after the last restart must last. A lock must still not
+	// have two holders between one crash or restart and the next.
 	Persistence
 	// Convergence promises that all servers return the same values once the faults are over and the clients are silent.
 	Convergence
-	// Progress promises that writes succeed while a majority of the servers is up and connected.
+	// Progress promises that writes succeed while a majority of the servers is up and connected. Without it, they must still
+	// succeed after the faults.
 	Progress
 
 	allPromises = Durability | Persistence | Convergence | Progress
@@ -89,10 +93,22 @@ func (o Options) validate() error {
 		return errors.New("Options.Without drops Convergence, so at the level Eventual no server needs to have all writes; drop Durability too")
 	case !o.promises(Convergence) && o.State != nil:
 		return errors.New("Options.Without drops Convergence, so Options.State would never be compared; remove one of them")
-	case min(o.Takeover, o.Timeout, o.Within) < 0, max(o.Takeover, o.Timeout, o.Within) > longestOption:
-		return fmt.Errorf("Options.Takeover, Timeout and Within are %v, %v and %v; each must be from 0 to %v", o.Takeover, o.Timeout, o.Within, longestOption)
 	}
-	return nil
+	return cmp.Or(
+		checkDuration("Options.Takeover", o.Takeover, longestTakeover),
+		checkDuration("Options.Timeout", o.Timeout, longestOption),
+		checkDuration("Options.Within", o.Within, longestOption),
+	)
 }
 
 const longestOption = 24 * time.Hour
+
+func checkDuration(field string, d, longest time.Duration) error {
+	switch {
+	case d < 0 || d > longest:
+		return fmt.Errorf("%s is %v; it must be from 0 to %v", field, d, longest)
+	case d > 0 && d < time.Millisecond:
+		return fmt.Errorf("%s is %v; it must be at least 1ms, so give it a unit, as in 2 * time.Second", field, d)
+	}
+	return nil
+}

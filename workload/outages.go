@@ -1,10 +1,12 @@
 package workload
 
 import (
+	"cmp"
 	"math/bits"
 	"slices"
 	"time"
 
+	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/history"
 	"github.com/hmdsefi/faultline/internal/runner/world/machines"
 	"github.com/hmdsefi/faultline/kernel"
@@ -41,7 +43,9 @@ type outages struct {
 	missed     []int // for each server, the writes that were confirmed since it went away
 	mostMissed int
 
-	firstCrash, lastRestart *history.Point // nil if no server has crashed, or restarted
+	firstCrash, lastRestart *history.Point                 // nil if no server has crashed, or restarted
+	breaks                  []uint64                       // the events of all crashes and restarts
+	exits                   map[*kernel.Node]time.Duration // when each server has last ended by itself
 }
 
 const (
@@ -51,7 +55,7 @@ const (
 
 func watchOutages(c *cluster) *outages {
 	n := len(c.servers)
-	o := &outages{cluster: c, draws: c.parts.Sim.Stream("workload"), lookedAt: -1}
+	o := &outages{cluster: c, draws: c.parts.Sim.Stream("workload"), lookedAt: -1, exits: map[*kernel.Node]time.Duration{}}
 	o.away, o.refuses = make([]bool, n), make([]bool, n)
 	o.bursts, o.probes, o.missed = make([]int, n), make([]int, n), make([]int, n)
 	for _, server := range c.servers {
@@ -68,15 +72,35 @@ func watchOutages(c *cluster) *outages {
 // NodeChanged implements [kernel.Lifecycle].
 func (o *outages) NodeChanged(n *kernel.Node, change kernel.Change) {
 	at := &history.Point{Time: o.now(), Event: o.parts.Sim.Event()}
+	if change == kernel.Killed && o.parts.Sim.Current() == n {
+		o.exits[n] = at.Time
+	}
 	switch {
 	case change == kernel.Resumed: // it finds the messages that have waited
 		o.traffic.wake(n)
 	case len(o.records) == 0: // nothing can be lost yet
 	case change == kernel.Started && n.Boot() > 1:
-		o.lastRestart = at
-	case (change == kernel.Killed || change == kernel.PowerLost) && o.firstCrash == nil:
-		o.firstCrash = at
+		o.lastRestart, o.breaks = at, append(o.breaks, at.Event)
+	case change == kernel.Killed || change == kernel.PowerLost:
+		o.firstCrash, o.breaks = cmp.Or(o.firstCrash, at), append(o.breaks, at.Event)
 	}
+}
+
+// isGone reports whether a server need not recover. A fault has removed it for good, or it refuses to run on data that a fault
+// has destroyed.
+func (o *outages) isGone(server *kernel.Node) bool {
+	exitedAt, hasExited := o.exits[server]
+	isDown := server.State() == kernel.Down
+	hasStopped := hasExited && (isDown || exitedAt >= o.quiet())
+	if !isDown && !hasStopped {
+		return false
+	}
+	return slices.ContainsFunc(o.parts.Machines.Injector.Faults(), func(f fault.Fault) bool {
+		kind, _ := f.Kind.Info()
+		removes := f.Kind == fault.Leave || f.Kind == fault.LoseNode
+		destroys := kind.Effects&(fault.DamagesFiles|fault.EmptiesDisk|fault.ExchangesDisks) != 0
+		return f.Outcome == fault.Fired && slices.Contains(f.Nodes, server.Name()) && (removes && isDown || destroys && hasStopped)
+	})
 }
 
 // look finds out what has changed since the last tick.
@@ -129,6 +153,7 @@ func (o *outages) beginPeriod(isFirst bool) {
 		o.silenceEnded = now
 	}
 	o.period++
+	o.forgiveEvasions()
 	o.began, o.stirredAt, o.hasWritten, o.backlog = now, now, false, 0
 	for server := range o.servers {
 		if o.away[server] = o.isAway(server); !o.away[server] {
@@ -174,16 +199,16 @@ func drawSize(draws *kernel.Seq, most int64) int {
 
 // noteWrite takes a write that has ended. The first confirmed write of a period shows that the others have taken over.
 // o is nil in the rehearsal.
-func (o *outages) noteWrite(op *history.Operation) {
+func (o *outages) noteWrite(op result) {
 	if o == nil || o.now() >= o.quiet() {
 		return
 	}
-	at := slices.Index(o.names, inputOf(op).Node)
+	at := slices.Index(o.names, inputOf(op.Operation).Node)
 	if at < 0 { // a redirect has named another host
 		at = max(slices.Index(o.refuses, false), 0)
 	}
 	if op.Function != acquireFunction.name { // a lock that is held is refused too
-		o.refuses[at] = op.Status == history.Fail
+		o.refuses[at] = op.Status == history.Fail || op.isIdle
 	}
 	if op.Status != history.OK {
 		return

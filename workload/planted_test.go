@@ -25,11 +25,7 @@ func (c system) setup(w *faultline.World) {
 		c.promises.State = s.state
 	}
 	workload.Add(w, c.promises, s.workloads(strings.Fields(c.workloads)...)...)
-	// The store has no checksums, and outages of minutes are slow.
-	w.Faults(fault.Default().Without(fault.CorruptMessage))
-	if c.design.needsAll || os.Getenv("THOROUGH") != "" {
-		w.Faults(fault.LongOutages())
-	}
+	w.Faults(fault.Default().Without(fault.CorruptMessage)) // the store has no checksums
 }
 
 var (

@@ -9,23 +9,31 @@ import (
 	"github.com/hmdsefi/faultline/history"
 )
 
-// checkProgress adds the check that a connected majority confirms writes during the faults.
+// checkProgress adds the check that a connected majority confirms writes during the faults, and outages that are long enough for it.
 func (c *cluster) checkProgress() {
-	var calmSince, askedAt time.Duration
-	c.world.Progress(checkProgress, c.times.within, func(since time.Duration) error {
-		if since != askedAt { // otherwise the calm goes on
-			calmSince = since
-		}
-		askedAt = c.now()
-		if m := c.members; askedAt >= c.quiet() || m.isChanged || m.isUnsure {
+	if len(c.servers) > 2 { // otherwise no outage leaves a majority
+		c.parts.Plan.Outlast = c.longestStall()
+	}
+	c.parts.Checks.WhileCalm(checkProgress, c.times.tick, func(calmSince time.Duration) error {
+		bound, now := c.times.within+c.outages.backoff(calmSince), c.now()
+		if m := c.members; now >= c.quiet() || m.isChanged || m.isUnsure || now-max(calmSince, c.outages.confirmedAt) < bound {
 			return nil
 		}
 		stalledSince := max(calmSince, c.members.settledAt, c.outages.silenceEnded, c.stallBegan())
-		if askedAt-stalledSince < c.times.within+c.outages.backoff(calmSince) {
+		if now-stalledSince < bound {
 			return nil
 		}
-		return c.describeStall(stalledSince)
+		if err := c.describeStall(stalledSince); err != nil {
+			return fmt.Errorf("did not happen within %v, and no fault has touched a majority since %v: %w", c.times.within, calmSince, err)
+		}
+		return nil
 	})
+}
+
+// longestStall returns how long an outage must last so that the check can fail. Other faults may delay the start of the bound, and
+// may let it grow. Clients also need time to try each server.
+func (c *cluster) longestStall() time.Duration {
+	return c.times.within + 2*c.times.faultPhase + time.Duration(len(c.servers))*c.times.timeout
 }
 
 // stallBegan returns when clients have tried their first write since the last confirmed write. It returns the current time if
@@ -59,6 +67,6 @@ func (c *cluster) describeStall(since time.Duration) error {
 	if len(tries) < len(c.names) {
 		return nil
 	}
-	return fmt.Errorf("no write has succeeded since %v\n%s\nif the system needs more time, set Options.Within; if it needs every server, drop Progress",
+	return fmt.Errorf("no write has succeeded since %v\n%s\nthe test promises Progress, which a system with shards or without failover does not have",
 		since.Round(time.Millisecond), strings.Join(tries, "\n"))
 }

@@ -3,6 +3,7 @@ package workload
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"math/rand/v2"
 	"slices"
 
@@ -22,12 +23,12 @@ type Queue struct {
 	// Take removes the first item and returns it, or returns "" if the queue is empty. Required.
 	Take func(c Call) (item string, err error)
 
-	mistake error // in the arguments of [HTTP.Queue]
+	source
 }
 
 var (
 	enqueueFunction = function{name: "enqueue", field: "Queue.Put", isWrite: true}
-	dequeueFunction = function{name: "dequeue", field: "Queue.Take"}
+	dequeueFunction = function{name: "dequeue", field: "Queue.Take", isAnonymous: true}
 )
 
 const itemPrefix = "item"
@@ -36,13 +37,13 @@ func (q Queue) addTo(c *cluster) error {
 	if err := cmp.Or(q.mistake, required(enqueueFunction, dequeueFunction, q.Put != nil, q.Take != nil)); err != nil {
 		return err
 	}
-	return c.addObject(&queue{Queue: q, cluster: c}, "Queue", enqueueFunction)
+	return c.addObject(&queue{Queue: q, taken: map[string]bool{}}, "Queue", q.requests, enqueueFunction)
 }
 
 type queue struct {
 	Queue
-	cluster *cluster
-	puts    int // that may have taken effect
+	puts  int // that may have taken effect
+	taken map[string]bool
 }
 
 func (q *queue) put(id string) operation {
@@ -51,14 +52,15 @@ func (q *queue) put(id string) operation {
 	return operation{object: q, function: enqueueFunction, input: input{Value: item}, call: call}
 }
 
-func (q *queue) take() operation {
-	return operation{object: q, function: dequeueFunction, call: func(c Call) (any, error) { return q.Take(c) }}
+func (q *queue) take(id string) operation {
+	call := func(c Call) (any, error) { return q.Take(c) }
+	return operation{object: q, function: dequeueFunction, call: call, substitute: new(q.put(id))}
 }
 
 // random takes less often than it puts, because each take with an unknown outcome explains one lost item.
 func (q *queue) random(r *rand.Rand, id string) operation {
 	if r.IntN(3) == 0 {
-		return q.take()
+		return q.take(id)
 	}
 	return q.put(id)
 }
@@ -69,32 +71,52 @@ func (q *queue) learn(op *history.Operation) {
 	if !isTake(op) && op.Status != history.Fail {
 		q.puts++
 	}
+	if item := outputOf[string](op); item != "" {
+		q.taken[item] = true
+	}
 }
 
+// rehearse puts two items, because a response may also show the next item or the last one.
 func (q *queue) rehearse(r *rehearsal) error {
-	put := q.put(r.nextID())
-	return inTurn(
-		func() error { return r.succeed(put) },
-		func() error { return r.expectOutput(q.take(), put.input.Value, "after that item was put") },
-		func() error { return r.expectOutput(q.take(), "", "for an empty queue") },
-	)
+	const noItem = "for an empty queue"
+	r.expectOutput(q.take(r.nextID()), "", noItem)
+	first, second := q.put(r.nextID()), q.put(r.nextID())
+	r.succeed(first)
+	r.succeed(second)
+	left := []string{first.input.Value, second.input.Value}
+	for range len(left) {
+		want := slices.Clone(left)
+		if r.opt.Level != Eventual {
+			want = want[:1]
+		}
+		got := r.expect(q.take(r.nextID()), fmt.Sprintf("%q after that item was put", want[0]), func(values []string) bool {
+			return len(values) == 1 && slices.Contains(want, values[0])
+		})
+		left = slices.DeleteFunc(left, func(item string) bool { return item == got })
+	}
+	r.expectOutput(q.take(r.nextID()), "", noItem)
+	return r.mistake
 }
+
+func (q *queue) parts() []part { return []part{{read: q.drain}} }
 
 var errNeverEmpty = errors.New("the queue has more items than were put")
 
-// readAll drains the queue.
-func (q *queue) readAll(call func(operation) result) (any, error) {
+// drain empties the queue at one server. Its state is the number of items that any client has taken.
+func (q *queue) drain(v *visit) (taken any, err error) {
+	var first operation
 	var puts int
-	q.cluster.simulator(func() { puts = q.puts })
-	for range puts + 1 {
-		if got := call(q.take()); got.err != nil || got.Output == nothing {
-			return "an empty queue", got.err
+	v.client.simulator(func() { first, puts = v.client.carefully(q.take(v.client.nextID()), v.node), q.puts })
+	for i, op := 0, first; i < puts+3; i, op = i+1, q.take(v.client.nextID()) { // first may be one more put
+		if got := v.call(op); got.err != nil || got.Output == nothing {
+			v.client.simulator(func() { taken = len(q.taken) })
+			return taken, got.err
 		}
 	}
 	return nil, errNeverEmpty
 }
 
-func (q *queue) finish(call func(operation) result, id string) error { return call(q.put(id)).err }
+func (q *queue) finish(a *audit) error { return a.insist(q.put) }
 
 func isTake(op *history.Operation) bool { return op.Function == dequeueFunction.name }
 
@@ -117,21 +139,13 @@ func (q *queue) checkWritten(ops operations) error { return deliveries().Check(o
 func (q *queue) checkLasting(ops operations, end ending) error {
 	checker := deliveries()
 	checker.Drained, checker.Excuse = true, end.excuse
-	if q.cluster.allServersRead {
-		return checker.Check(ops)
-	}
-	// Some servers fail every take by design. Once the queue is drained, their errors explain no lost item.
-	isDrained := false
-	return checker.Check(slices.Values(slices.DeleteFunc(slices.Collect(ops), func(op *history.Operation) bool {
-		isDrained = isDrained || isRead(op) && op.Process == finalReader
-		return isDrained && isTake(op) && op.Status == history.Unknown
-	})))
+	return checker.Check(ops)
 }
 
 func (q *queue) checkOrder(ops operations, linearize linearizer) error {
 	once := deliveries()
 	once.AtLeastOnce = false
-	if err := once.Check(ops); err != nil { // a search may be undecided
+	if err := once.Check(ops); err != nil { // it explains more than the search
 		return err
 	}
 	return linearize(linear.Queue(func(op *history.Operation) linear.Call {

@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -13,45 +14,90 @@ import (
 )
 
 // rehearsal is the only client of the first run. It tries the user's functions one at a time, without faults. Then it
-// measures the takeover.
+// observes how the servers respond, and measures the takeover.
 type rehearsal struct {
 	*caller
-	observed *world.Rehearsal
-	random   *rand.Rand
-	rounds   int
+	first  *world.Rehearsal
+	random *rand.Rand
+	// mistake is the first one that an expectation has found. The later expectations make no calls.
+	mistake error
 }
 
 const (
-	rehearsalPatience = time.Minute      // for the first election, and for a write to show in a read
-	rehearsalTimeout  = 10 * time.Second // of a call
-	longestTakeover   = 3 * time.Minute  // as long as the longest outage
-	shortestPause     = 10 * time.Millisecond
+	rehearsalTimeout = 10 * time.Second // of a call
+	shortestPause    = 10 * time.Millisecond
 )
 
-func (c *cluster) addRehearsal(observed *world.Rehearsal) {
-	c.times.timeout = max(c.opt.Timeout, rehearsalTimeout)
+func (c *cluster) addRehearsal(first *world.Rehearsal) {
+	first.Lessons = c.lessons
+	c.times.timeout, c.times.patience = max(c.opt.Timeout, rehearsalTimeout), max(c.opt.Within, patience)+2*c.lease
+	phase := c.parts.Plan.Quiet - c.parts.Plan.AssumedReady()
 	c.parts.Plan.SetLengths(kernel.MaxTime.Sub(0)/4, c.parts.Plan.End) // the client ends the run
 	c.addClient("client", func(me *caller) {
-		r := &rehearsal{caller: me, observed: observed, random: rand.New(rand.NewPCG(1, 1))}
-		err := r.tryFunctions()
-		if err == nil && c.opt.Takeover == 0 && len(c.servers) > 1 {
-			r.measureTakeover()
-		}
-		c.simulator(func() {
-			if err != nil {
-				observed.Mistake = fmt.Errorf("workload: in the first run, which has no faults, %w", err)
-				if !c.hasCallbacks {
-					observed.Mistake = fmt.Errorf("%w\nFAULTLINE_LOGS=live shows the output of the servers", observed.Mistake)
-				}
-			}
-			c.parts.Sim.Stop()
-		})
+		r := &rehearsal{caller: me, first: first, random: rand.New(rand.NewPCG(1, 1))}
+		r.report(r.run(phase))
+		c.simulator(c.parts.Sim.Stop)
 	})
 }
 
-func (r *rehearsal) nextID() string {
-	r.rounds++
-	return r.id(r.rounds)
+// run returns what is wrong with the test. phase is the time with faults that the test has chosen.
+func (r *rehearsal) run(phase time.Duration) error {
+	for _, o := range r.objects {
+		if err := inTurn(o, func(o object) error { return o.rehearse(r) }, r.tryManyWrites, r.tryErrors); err != nil {
+			return err
+		}
+	}
+	if err := cmp.Or(r.checkResponses(), r.checkTimes(phase)); err != nil {
+		return err
+	}
+	if err := r.learnHabits(); err != nil {
+		return err
+	}
+	if err := r.tryState(); err != nil {
+		return err
+	}
+	for _, a := range r.admins {
+		if err := r.tryAdmin(a); err != nil {
+			return err
+		}
+	}
+	if r.opt.Takeover == 0 && len(r.servers) > 1 {
+		r.measureTakeover()
+	}
+	return r.tryPowerLoss()
+}
+
+// inTurn calls functions up to the first error.
+func inTurn(o object, steps ...func(object) error) error {
+	for _, step := range steps {
+		if err := step(o); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// report says what stops the test if the run ends now. A busy system can reach the limit of events before the client's patience ends.
+func (r *rehearsal) report(err error) {
+	if err != nil {
+		err = fmt.Errorf("workload: in the first run, which has no faults, %w", err)
+	}
+	if err != nil && !r.hasCallbacks {
+		err = fmt.Errorf("%w\nFAULTLINE_LOGS=live shows the output of the servers", err)
+	}
+	r.simulator(func() { r.first.Mistake = err })
+}
+
+// await calls try with growing pauses, until it returns nil or the patience ends. try gets the time that has passed.
+func (r *rehearsal) await(try func(waited time.Duration) error) error {
+	for began := r.now(); ; {
+		waited := r.now() - began
+		err := try(waited.Round(time.Second))
+		if r.report(err); err == nil || waited >= r.times.patience {
+			return err
+		}
+		r.client.Sleep(min(max(shortestPause, waited/8), max(began+r.times.patience-r.now(), 0)))
+	}
 }
 
 func (r *rehearsal) nextWrite(o object) (op operation) {
@@ -59,75 +105,84 @@ func (r *rehearsal) nextWrite(o object) (op operation) {
 	return op
 }
 
-func (r *rehearsal) tryFunctions() error {
-	for _, o := range r.objects {
-		if err := o.rehearse(r); err != nil {
-			return err
-		}
-		if err := r.tryManyWrites(o); err != nil {
-			return err
-		}
-	}
-	r.observed.AllServersRead = r.allServersRead()
-	if r.opt.State != nil {
-		if err := r.tryState(); err != nil {
-			return err
-		}
-	}
-	for _, a := range r.admins {
-		if err := r.tryAdmin(a); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // succeed repeats an operation at each server until it succeeds.
-func (r *rehearsal) succeed(op operation) error {
-	return r.expect(op, "", func(*history.Operation) bool { return true })
-}
+func (r *rehearsal) succeed(op operation) { r.expect(op, "", nil) }
 
 // expectOutput repeats an operation at each server until it returns a value. after says why it should.
-func (r *rehearsal) expectOutput(op operation, want any, after string) error {
-	return r.expect(op, fmt.Sprintf("%#v %s", want, after), func(got *history.Operation) bool {
-		return got.Output == want || got.Output == nothing && want == ""
-	})
+func (r *rehearsal) expectOutput(op operation, want any, after string) {
+	r.expect(op, fmt.Sprintf("%#v %s", want, after), equals(want))
 }
 
-// expect repeats an operation at each server until it succeeds with the right output. want describes that output.
-func (r *rehearsal) expect(op operation, want string, isRight func(*history.Operation) bool) error {
-	began, hasSucceeded := r.now(), false
-	var last []string
-	for pause := shortestPause; r.now()-began < rehearsalPatience; pause = max(pause, (r.now()-began)/8) {
-		last = nil
-		node := r.accepting
-		for range r.names {
+func equals(want any) func([]string) bool {
+	return func(values []string) bool { return strings.Join(values, " ") == fmt.Sprint(want) }
+}
+
+// expect repeats an operation at each server until it succeeds with the right values, and returns that output. want describes
+// the values. isRight is nil if any success will do.
+func (r *rehearsal) expect(op operation, want string, isRight func(values []string) bool) (output any) {
+	if r.mistake != nil {
+		return nil
+	}
+	op.isRight = isRight
+	problem, advice := "fails at every server", ""
+	r.mistake = r.await(func(waited time.Duration) error {
+		var last []string
+		for i, node := 0, r.accepting(); i < len(r.names); i, node = i+1, r.after(node) {
 			got := r.call(0, op, node)
-			if got.err == nil && isRight(got.Operation) {
+			if got.err == nil && (isRight == nil || isRight(valuesOf(got.Output))) {
 				r.noteSuccess(got.Operation, op.function.isWrite)
+				output = got.Output
 				return nil
 			}
-			hasSucceeded, last, node = hasSucceeded || got.err == nil, append(last, r.describe(got)), r.after(node)
+			if got.Status == history.OK {
+				problem = "does not return " + want
+			}
+			last, advice = append(last, r.describe(got)), cmp.Or(adviceOn(op, got.err), advice)
 		}
-		r.client.Sleep(pause)
+		return fmt.Errorf("%s %s; these are its last calls after %v:\n%s%s", op.function.field, problem, waited, strings.Join(last, "\n"), advice)
+	})
+	return output
+}
+
+// adviceOn says what to do about an error that [HTTP] has made of a success.
+func adviceOn(op operation, err error) string {
+	if isAccepted(err) {
+		return "\nthe status 202 confirms nothing; set HTTP.AcceptedConfirms if the system promises that it does"
 	}
-	problem := "fails at every server"
-	if hasSucceeded {
-		problem = "does not return " + want
+	if errors.As(err, new(unreadable)) {
+		return fmt.Sprintf("\nif such a response is right, write %s yourself, and call HTTP.Send in it", op.function.field)
 	}
-	return fmt.Errorf("%s %s; these are its last calls after %v:\n%s", op.function.field, problem, rehearsalPatience, strings.Join(last, "\n"))
+	return ""
+}
+
+// sample shows [HTTP] one more response that has a known meaning, if some server gives it.
+func (r *rehearsal) sample(op operation, want any) {
+	op.isRight = equals(want)
+	if r.mistake == nil {
+		r.callAny(0, op)
+	}
+}
+
+// sampleEachServer is like sample for the responses of all servers.
+func (r *rehearsal) sampleEachServer(op operation, want any) {
+	op.isRight = equals(want)
+	for i := 0; i < len(r.names) && r.mistake == nil; i++ {
+		r.call(0, op, r.names[i])
+	}
 }
 
 func (r *rehearsal) noteSuccess(op *history.Operation, isWrite bool) {
-	if isWrite && r.observed.Start == 0 {
-		r.observed.Start = op.Return.Time - r.parts.Plan.Ready
+	if isWrite && r.lessons.start == 0 {
+		r.lessons.start = op.Return.Time - r.parts.Plan.Ready
 	}
 }
 
 // describe shows the call that has just ended, with its request and its response.
 func (r *rehearsal) describe(got result) string {
 	text := fmt.Sprintf("\t%s(%v) returned ", got.Function, got.Input)
-	if got.err != nil {
+	if errors.As(got.err, new(unreadable)) {
+		text += "a response without such a value in a place that is known"
+	} else if got.err != nil {
 		text += fmt.Sprintf("the error %q", got.err.Error())
 	} else {
 		text += fmt.Sprintf("%#v", got.Output)
@@ -138,111 +193,94 @@ func (r *rehearsal) describe(got result) string {
 	return text
 }
 
-// tryManyWrites demands that most writes succeed, because a run in which almost nothing succeeds shows nothing. It also
-// measures the latency.
+// tryManyWrites demands that most writes succeed, because a run in which almost nothing succeeds shows nothing. It slows
+// down for a rate limit, and measures the latency.
 func (r *rehearsal) tryManyWrites(o object) error {
-	const writes = 20
+	const writes, longestPause = 20, 10 * time.Second
 	var failed []string
 	var op operation
 	var waited time.Duration
+	pause := shortestPause
 	for range writes {
 		op = r.nextWrite(o)
-		if got := r.call(0, op, r.accepting); got.err != nil {
-			failed = append(failed, r.describe(got))
+		if got := r.callAny(0, op); got.err != nil {
+			failed, pause = append(failed, r.describe(got)), min(4*pause, longestPause)
 		} else {
 			waited += got.Return.Time - got.Invoke.Time
 		}
-		r.client.Sleep(shortestPause)
+		r.client.Sleep(pause)
 	}
 	if len(failed) > writes/2 {
-		return fmt.Errorf("only %d of %d calls of %s succeed at a server that has confirmed a write before; this is the last failure:\n%s",
+		return fmt.Errorf("only %d of %d calls of %s succeed, although a write has been confirmed before; this is the last failure:\n%s",
 			writes-len(failed), writes, op.function.field, failed[len(failed)-1])
 	}
-	r.observed.Latency = max(r.observed.Latency, waited/time.Duration(writes-len(failed)))
+	r.lessons.latency = max(r.lessons.latency, waited/time.Duration(writes-len(failed)))
 	return nil
 }
 
-// allServersRead reports whether every server responds to reads. A follower may refuse them by design.
-func (r *rehearsal) allServersRead() bool {
-	const tries = 5
-	for _, node := range r.names {
-		_, err := r.readServer(node)
-		for try := 1; err != nil && try < tries; try++ {
-			r.client.Sleep(time.Second)
-			_, err = r.readServer(node)
-		}
-		if err != nil {
-			return false
+// checkResponses demands that the samples have left no doubt.
+func (r *rehearsal) checkResponses() error {
+	for _, reader := range r.lessons.readers {
+		if reader.IsAmbiguous() { // only a count can be
+			return fmt.Errorf("each response to %s has the count twice, so either number could be the count; "+
+				"write %[1]s yourself, and call HTTP.Send in it", countFunction.field)
 		}
 	}
-	return true
+	return nil
+}
+
+// checkTimes demands that the test's own times let operations succeed.
+func (r *rehearsal) checkTimes(phase time.Duration) error {
+	if timeout := r.opt.Timeout; timeout > 0 && timeout < r.lessons.latency {
+		return fmt.Errorf("a write takes %v, and Options.Timeout is only %v; raise it, or remove it", r.lessons.latency, timeout)
+	}
+	tick := max(r.opt.Takeover, shortestTakeover) / ticksPerTakeover
+	if needed := r.lessons.start + 2*tick; !r.parts.Plan.IsDefault && phase < needed {
+		return fmt.Errorf("clients need %v for their first writes, and faultline.Options gives the faults only %v; raise Duration, or remove it",
+			needed.Round(time.Millisecond), phase)
+	}
+	return nil
 }
 
 // tryState demands that Options.State is the same for all servers once they are idle.
-func (r *rehearsal) tryState() (err error) {
-	for began := r.now(); r.now()-began < rehearsalPatience; r.client.Sleep(max(shortestPause, (r.now()-began)/4)) {
-		if err = r.compareStates(); err == nil {
-			return nil
-		}
+func (r *rehearsal) tryState() error {
+	s := r.newSurvey()
+	s.addDigest()
+	if len(s.rows) == 0 {
+		return nil
 	}
-	return fmt.Errorf("Options.State does not return the same for all servers, %v after the last write: %w", rehearsalPatience, err)
+	digest := s.rows[0]
+	return r.await(func(waited time.Duration) error {
+		s.ask(r.names, nil)
+		for _, node := range r.names {
+			if v := digest.visits[node]; v.err != nil {
+				return fmt.Errorf("Options.State fails %v after the last write: %w", waited, v.failure())
+			}
+		}
+		if err := digest.compare(); err != nil {
+			digest.forget()
+			return fmt.Errorf("Options.State does not return the same for all servers, %v after the last write: %w", waited, err)
+		}
+		return nil
+	})
 }
 
 // tryAdmin demands that an administrative operation succeeds for some target.
 func (r *rehearsal) tryAdmin(a Admin) error {
-	var last []string
-	for began := r.now(); r.now()-began < rehearsalPatience; r.client.Sleep(time.Second) {
-		last = nil
+	err := r.await(func(time.Duration) error {
+		var last []string
 		for _, target := range r.names {
 			got := r.callAny(0, a.do(target))
 			last = append(last, r.describe(got))
-			var err error
 			if a.Undo != nil {
-				err = r.succeed(a.undo(target))
+				r.succeed(a.undo(target))
 			}
-			if got.err == nil || err != nil {
-				return err
+			if got.err == nil || r.mistake != nil {
+				return nil
 			}
 		}
-	}
-	return errors.New(a.do("").function.field + " fails for every target; these are its last calls:\n" + strings.Join(last, "\n"))
-}
-
-// measureTakeover pauses each server in turn, until another server confirms a write. A pause is the slowest fault to
-// notice, because it resets no connection.
-func (r *rehearsal) measureTakeover() {
-	if _, ok := r.awaitWrite(nil); !ok { // an administrative operation may have caused an election
-		return
-	}
-	for _, victim := range r.servers {
-		r.simulator(func() { r.parts.Sim.After(0, victim.Pause) })
-		r.client.Sleep(time.Microsecond)
-		took, ok := r.awaitWrite(victim)
-		if !ok { // the long outages of the search show that
-			return
-		}
-		r.observed.Takeover = max(r.observed.Takeover, took)
-		r.simulator(func() { r.parts.Sim.After(0, victim.Resume) })
-		r.client.Sleep(max(2*took, time.Second)) // it catches up
-	}
-}
-
-// awaitWrite returns how long it takes until a server other than the victim confirms a write. Its timeouts grow with
-// that time, so a request that hangs spoils the measurement only a little.
-func (r *rehearsal) awaitWrite(victim *kernel.Node) (took time.Duration, ok bool) {
-	for began := r.now(); r.now()-began < longestTakeover; {
-		for _, server := range r.servers {
-			if server == victim {
-				continue
-			}
-			step := max(shortestPause, (r.now()-began)/16)
-			r.timeout = max(step, 8*r.observed.Latency)
-			got := r.call(0, r.nextWrite(r.objects[0]), server.Name())
-			if got.err == nil {
-				return r.now() - began, true
-			}
-			r.client.Sleep(max(got.Invoke.Time+step-r.now(), 0))
-		}
-	}
-	return 0, false
+		r.client.Sleep(time.Second)
+		return errors.New(a.do("").function.field + " fails for every target; these are its last calls:\n" + strings.Join(last, "\n"))
+	})
+	return cmp.Or(r.mistake, err)
 }

@@ -37,7 +37,21 @@ type exchange struct {
 
 	status int // 0 without a response
 	body   string
-	err    error // why there is no response, or the refusal that the status stands for
+	err    error // why there is no response, or why the status confirms nothing
+}
+
+// statusError is a response that is no success.
+type statusError struct {
+	status int
+	text   string
+}
+
+func (e *statusError) Error() string { return e.text }
+
+// isAccepted reports whether an error stands for the status 202.
+func isAccepted(err error) bool {
+	response, ok := errors.AsType[*statusError](err)
+	return ok && response.status == http.StatusAccepted
 }
 
 var errCallbacks = errors.New("HTTP cannot reach callback nodes; write functions that use Call.Client")
@@ -49,14 +63,14 @@ func (r request) send(c Call, values ...string) *exchange {
 		r.path, r.body = strings.ReplaceAll(r.path, name, values[i+1]), strings.ReplaceAll(r.body, name, values[i+1])
 	}
 	x := &exchange{method: r.method, url: "http://" + net.JoinHostPort(c.Node, strconv.Itoa(cmp.Or(r.Port, 80))) + r.path, requestBody: r.body}
-	if c.web == nil || c.Client.Proc != nil {
+	if c.caller == nil || c.Client.Proc != nil {
 		x.err = Refused(errCallbacks)
 		return x
 	}
 	x.err = r.roundTrip(c, x)
-	c.web.mu.Lock()
-	defer c.web.mu.Unlock()
-	c.web.lastExchange = x
+	c.caller.web.mu.Lock()
+	defer c.caller.web.mu.Unlock()
+	c.caller.web.lastExchange = x
 	return x
 }
 
@@ -71,7 +85,8 @@ func (r request) roundTrip(c Call, x *exchange) error {
 	for name, values := range r.Header {
 		req.Header[http.CanonicalHeaderKey(name)] = values
 	}
-	transport := &c.web.reusing
+	req.Host = cmp.Or(req.Header.Get("Host"), req.Host) // net/http ignores that header
+	transport := &c.caller.web.reusing
 	if !r.isRead && isRepeatable(req) { // net/http would send it again if an old connection broke
 		transport = &http.Transport{DisableKeepAlives: true}
 	}
@@ -86,6 +101,9 @@ func (r request) roundTrip(c Call, x *exchange) error {
 		return err
 	}
 	x.status, x.body = resp.StatusCode, string(body)
+	if x.status == http.StatusAccepted && !r.AcceptedConfirms && c.op.object != nil {
+		return x.statusError()
+	}
 	return r.refusalOf(resp, x)
 }
 
@@ -102,10 +120,10 @@ func (r request) refusalOf(resp *http.Response, x *exchange) error {
 		if to, err := resp.Location(); err == nil && to.Host != resp.Request.URL.Host {
 			return Redirect(to.Hostname())
 		}
-		return Refused(errors.New(x.response()))
+		return Refused(x.statusError())
 	}
 	if slices.Contains(r.Refusals, resp.StatusCode) {
-		return Refused(errors.New(x.response()))
+		return Refused(x.statusError())
 	}
 	return nil
 }
@@ -117,38 +135,10 @@ func (x *exchange) failure(understood ...int) error {
 	if x.err != nil || x.isSuccess() || slices.Contains(understood, x.status) {
 		return x.err
 	}
-	return errors.New(x.response())
+	return x.statusError()
 }
 
-// values returns the workload's values in the response that begin with a prefix, in their order. The status 404 means that there are none.
-func (x *exchange) values(prefix string) (found []string, err error) {
-	if !x.isSuccess() {
-		return nil, x.failure(http.StatusNotFound)
-	}
-	prefix += "-c"
-	for _, rest := range strings.Split(x.body, prefix)[1:] {
-		end := strings.IndexFunc(rest, func(r rune) bool { return r != '-' && (r < '0' || r > '9') })
-		if end < 0 {
-			end = len(rest)
-		}
-		if id := strings.TrimRight(rest[:end], "-"); id != "" {
-			found = append(found, prefix+id)
-		}
-	}
-	return found, nil
-}
-
-// oneValue is like values for a response that has one value at most. It returns "" for none.
-func (x *exchange) oneValue(prefix string) (string, error) {
-	found, err := x.values(prefix)
-	switch found = slices.Compact(found); len(found) {
-	case 0:
-		return "", err
-	case 1:
-		return found[0], nil
-	}
-	return "", fmt.Errorf("the response has the values %s; replace the function with one that finds the current value", strings.Join(found, " and "))
-}
+func (x *exchange) statusError() error { return &statusError{x.status, x.response()} }
 
 // longestBody is how much of a body a message shows.
 const longestBody = 200

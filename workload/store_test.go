@@ -35,6 +35,7 @@ type design struct {
 	compactsBadly  bool // a compaction while a server is down removes half of the log
 	forgetsRelease bool // the lock stays held if its release meets a server that is down
 	reusesTokens   bool
+	skipsDisk      bool // the servers never write to their disks
 }
 
 type command struct {
@@ -45,6 +46,7 @@ type command struct {
 
 type reply struct {
 	ID, Text, Refusal, Leader string
+	Failure                   string // an error that promises nothing
 	Number                    int64
 	List                      []string
 }
@@ -161,7 +163,12 @@ func (s *server) isAnyServerAway() bool {
 }
 
 // Start implements [kernel.Handler].
-func (s *server) Start() { s.tick() }
+func (s *server) Start() {
+	if !s.skipsDisk { // the variables stand in for its contents
+		_ = s.node.Disk().WriteFile("data", []byte("data"), 0o600)
+	}
+	s.tick()
+}
 
 // Timer implements [kernel.Handler].
 func (s *server) Timer(*kernel.Timer) {}
@@ -298,6 +305,8 @@ func (s *store) call(c workload.Call, request command) (r reply, err error) {
 		return r, workload.Redirect(r.Leader)
 	case r.Refusal != "":
 		return r, workload.Refused(errors.New(r.Refusal))
+	case r.Failure != "":
+		return r, errors.New(r.Failure)
 	}
 	return r, nil
 }

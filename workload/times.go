@@ -3,8 +3,6 @@ package workload
 import (
 	"cmp"
 	"time"
-
-	"github.com/hmdsefi/faultline/internal/runner/world"
 )
 
 // times are the lengths that follow from the takeover.
@@ -12,7 +10,8 @@ type times struct {
 	takeover   time.Duration
 	tick       time.Duration // clients begin operations at its multiples
 	timeout    time.Duration
-	within     time.Duration
+	within     time.Duration // the bound on progress
+	patience   time.Duration // the bound on recovery
 	faultPhase time.Duration
 }
 
@@ -25,19 +24,30 @@ const (
 	takeoversPerRun = 6
 	// shortestFaultPhase outlasts the default faults several times.
 	shortestFaultPhase = 10 * time.Second
+	shortestTick       = shortestTakeover / ticksPerTakeover
+
+	// patience is how long a system may take if the test sets no bound. Periodic repairs often come minutes apart, and
+	// their period has nothing to do with the takeover. Only a run that fails waits that long.
+	patience = 15 * time.Minute
+	// longestTakeover keeps the faults of a run below the limit of their rules.
+	longestTakeover = patience
 )
 
-func timesOf(opt Options, observed *world.Rehearsal) times {
+// timesOf returns the times of a test. A server that grants leases may wait for one of them after a takeover, and for longer
+// than owners rely on it.
+func timesOf(opt Options, first *lessons, lease time.Duration) times {
 	takeover := max(opt.Takeover, shortestTakeover)
 	if opt.Takeover == 0 {
-		takeover = roundUp(max(observed.Takeover, 8*observed.Latency))
+		takeover = roundUp(max(first.takeover, 8*first.latency))
 	}
+	within := 20*time.Second + 10*takeover + 2*lease
 	return times{
 		takeover:   takeover,
 		tick:       takeover / ticksPerTakeover,
-		timeout:    cmp.Or(opt.Timeout, max(2*takeover, 2*time.Second, roundUp(8*observed.Latency))),
-		within:     cmp.Or(opt.Within, 20*time.Second+10*takeover),
-		faultPhase: max(roundUp(observed.Start)+takeoversPerRun*takeover, shortestFaultPhase),
+		timeout:    cmp.Or(opt.Timeout, max(2*takeover, 2*time.Second, roundUp(8*first.latency))),
+		within:     cmp.Or(opt.Within, within),
+		patience:   cmp.Or(opt.Within, patience+within),
+		faultPhase: max(roundUp(first.start)+takeoversPerRun*takeover, shortestFaultPhase),
 	}
 }
 

@@ -10,11 +10,16 @@ import (
 
 // traffic watches the messages that carry data.
 type traffic struct {
-	// sent counts them for each sender. An error of a dial does not prove that nothing was sent, because a client
-	// library may have tried another connection before.
-	sent map[*kernel.Node]int
+	clients map[string]bool // by name
+	counts  []counts        // by the index of the node
 	// waiting has the timers that fire when a server next hears from another server.
 	waiting map[*kernel.Node][]*kernel.Timer
+}
+
+// counts says how many messages a node has exchanged.
+type counts struct {
+	passedOn int // those that it has sent to any node but the workload's clients
+	received int // only for those clients
 }
 
 // segment is a part of a TCP connection. At most one of the results has bytes.
@@ -24,18 +29,43 @@ type segment interface {
 }
 
 func watchTraffic(network *simnet.Network, servers []string) *traffic {
-	t := &traffic{sent: map[*kernel.Node]int{}, waiting: map[*kernel.Node][]*kernel.Timer{}}
+	t := &traffic{clients: map[string]bool{}, waiting: map[*kernel.Node][]*kernel.Timer{}}
 	network.Watch(func(n *kernel.Node, op simnet.Operation, when simnet.When, m simnet.Message) {
-		if s, isTCP := m.Content.(segment); when != simnet.After || isTCP && len(s.Request())+len(s.Response()) == 0 {
+		if s, isTCP := m.Content.(segment); isTCP && len(s.Request())+len(s.Response()) == 0 {
 			return
 		}
-		if op == simnet.Sending {
-			t.sent[n]++
-		} else if len(t.waiting[n]) > 0 && n.State() == kernel.Up && slices.Contains(servers, m.From) {
+		switch isSending, isOver := op == simnet.Sending, when == simnet.After; {
+		case isSending && isOver && !t.clients[m.To]:
+			t.of(n).passedOn++
+		case !isSending && !isOver && t.clients[m.To]: // afterward, a callback client has already ended its call
+			t.of(n).received++
+		case !isSending && isOver && len(t.waiting[n]) > 0 && n.State() == kernel.Up && slices.Contains(servers, m.From):
 			t.wake(n)
 		}
 	})
 	return t
+}
+
+func (t *traffic) of(n *kernel.Node) *counts {
+	for len(t.counts) <= n.Index() {
+		t.counts = append(t.counts, counts{})
+	}
+	return &t.counts[n.Index()]
+}
+
+// activity is what a client and a server have done so far.
+type activity struct {
+	client counts
+	server uint64 // its messages to other servers, and its writes to its disk
+}
+
+// activityWith returns the activity of the client, and of the server with that name.
+func (c *caller) activityWith(node string) activity {
+	a := activity{client: *c.traffic.of(c.client.Node())}
+	if server := c.parts.Sim.Node(node); server != nil {
+		a.server = uint64(c.traffic.of(server).passedOn) + c.parts.Machines.Of(server).Disk.Stats().Writes
+	}
+	return a
 }
 
 func (t *traffic) wake(server *kernel.Node) {

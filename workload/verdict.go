@@ -74,19 +74,12 @@ const (
 // judge returns the verdict of the history so far. readings are the final reads, and unsettled says what is wrong if there
 // are none.
 func (c *cluster) judge(readings []reading, unsettled verdict) (verdict, outlook) {
-	const shownStale = "\na read that may be stale is shown as if it had begun at 0s"
-	failure := func(check, harm, level string, err error) verdict {
-		return verdict{check, fmt.Errorf("%s, so %s\n%w", harm, level, err)}
-	}
 	lateWrite := open
 	if c.opt.Level == Linearizable {
 		lateWrite = failsAnyway
 	}
-	if err := c.checkWritten(slices.Values); err != nil && c.checkWritten(withoutRefusals) == nil {
-		const hint = "\nif such a write can take effect, do not mark its error with Refused, and leave its status out of HTTP.Refusals"
-		return failure(checkWritten, "a write that was refused has taken effect", noLevel, fmt.Errorf("%w%s", err, hint)), decided
-	} else if err != nil {
-		return failure(checkWritten, "a read returns what no write explains", noLevel, err), decided
+	if found := c.judgeValues(); found.err != nil {
+		return found, decided
 	}
 	if unsettled.err != nil {
 		return unsettled, open
@@ -105,16 +98,46 @@ func (c *cluster) judge(readings []reading, unsettled verdict) (verdict, outlook
 		if c.checkOrder(func(*history.Operation) bool { return false }) != nil {
 			lateWrite = decided
 		}
-		level := holds(Eventual)
-		if errors.As(err, new(lockViolation)) {
-			level = noLevel
-		}
-		return failure(checkOrdered, "no order of the writes explains the results", level, fmt.Errorf("%w%s", err, shownStale)), lateWrite
+		return disorder(fmt.Errorf("%w\na read that may be stale is shown as if it had begun at 0s", err)), lateWrite
 	}
 	if stale != nil {
 		return failure(checkLinearizable, "a read is stale", holds(StaleReads), stale), decided
 	}
 	return verdict{}, decided
+}
+
+// judgeValues demands that each success can be read, and has only what was written.
+func (c *cluster) judgeValues() verdict {
+	for _, r := range c.records {
+		if response, is := r.Output.(unreadable); is {
+			return failure(checkWritten, "a success cannot be read", noLevel, fmt.Errorf("%v\n%w", r.Operation, response.why))
+		}
+	}
+	err := c.checkWritten(slices.Values)
+	switch {
+	case err == nil:
+		return verdict{}
+	case c.checkWritten(withoutRefusals) != nil:
+	case errors.As(err, new(overcount)):
+		err = fmt.Errorf("%w\nan increment has taken effect twice, or although it was refused", err)
+	default:
+		err = fmt.Errorf("%w\nthe test says, with Refused or HTTP.Refusals, that the system promises no effect for such a response", err)
+		return failure(checkWritten, "a write that was refused has taken effect", noLevel, err)
+	}
+	return failure(checkWritten, "a read returns what no write explains", noLevel, err)
+}
+
+func failure(check, harm, level string, err error) verdict {
+	return verdict{check, fmt.Errorf("%s, so %s\n%w", harm, level, err)}
+}
+
+// disorder returns the verdict for writes that have no order.
+func disorder(err error) verdict {
+	level := holds(Eventual)
+	if errors.As(err, new(lockViolation)) {
+		level = noLevel
+	}
+	return failure(checkOrdered, "no order of the writes explains the results", level, err)
 }
 
 const noLevel = "no level holds"
@@ -124,7 +147,7 @@ func holds(l Level) string { return "the strongest level that holds is " + l.Str
 // someReading returns nil if a check passes with the final reads of some server. Otherwise it returns the first error.
 func someReading(readings []reading, check func(isFinal func(*history.Operation) bool) error) (first error) {
 	for _, r := range readings {
-		err := check(func(op *history.Operation) bool { return slices.Contains(r.ops, op) })
+		err := check(func(op *history.Operation) bool { return slices.Contains(r, op) })
 		if err == nil {
 			return nil
 		}
@@ -188,7 +211,7 @@ func (c *cluster) orderEnd() *history.Point {
 
 // checkOrder checks that the history is linearizable, if the reads that are not fresh may return any earlier state.
 func (c *cluster) checkOrder(isFresh func(*history.Operation) bool) error {
-	undecided := func(reason string) { c.parts.Checks.Excuse(checkOrdered, reason) }
+	undecided := func(string) { c.isUndecided = true }
 	linearize := func(m linear.Model, ops operations) error {
 		return linear.Checker{Model: m, Steps: searchSteps, AllowUnknown: true}.CheckExcusing(ops, undecided)
 	}
@@ -206,12 +229,14 @@ func isRead(op *history.Operation) bool {
 	switch op.Function {
 	case getFunction.name, countFunction.name, readFunction.name, holderFunction.name:
 		return true
+	case casFunction.name:
+		return op.Output == false
 	}
 	return op.Function == dequeueFunction.name && op.Output == nothing
 }
 
-// searchSteps limits a search for an order to about the CPU time of a run. The summary counts the searches that end undecided.
-const searchSteps = 300_000
+// searchSteps limits a search for an order to about the CPU time of ten runs. Direct checks decide almost all histories long before.
+const searchSteps = 3_000_000
 
 // fromTheStart returns a history in which some reads have begun when the run began. So they may return any earlier state.
 func fromTheStart(ops operations, mayBeStale func(*history.Operation) bool) operations {

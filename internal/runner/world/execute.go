@@ -44,7 +44,10 @@ type execution struct {
 // Execute makes the run, after the first start of its system if it needs one. It abandons the run at the deadline,
 // unless that is zero.
 func (r Recipe) Execute(deadline time.Time) *Result {
-	r.First, r.Rehearsal = cmp.Or(r.First, &startup.First{}), cmp.Or(r.Rehearsal, &Rehearsal{})
+	r.First = cmp.Or(r.First, &startup.First{})
+	if r.Rehearsals == nil {
+		r.Rehearsals = Rehearsals{}
+	}
 	if s := protocol.CurrentSuite(); s != nil && s.Timeout == 0 && deadline.IsZero() && protocol.Debugging == nil {
 		deadline = time.Now().Add(unit.DefaultPatience) // faultline test gives each run what go test gives a package
 	}
@@ -63,7 +66,7 @@ func (r Recipe) Execute(deadline time.Time) *Result {
 	case e.needsFirstStart():
 		broken = r.makeFirstStart(deadline)
 	case e.needsRehearsal():
-		broken = r.rehearse(deadline)
+		broken = r.rehearse(e.outline, deadline)
 	default:
 		return x
 	}

@@ -1,6 +1,7 @@
 package world
 
 import (
+	"errors"
 	"strings"
 	"time"
 
@@ -15,11 +16,8 @@ import (
 // functions there, and measures the system. Each process of a test makes that run once, with the same seed, so all
 // processes agree.
 type Rehearsal struct {
-	Start    time.Duration // how long clients wait for their first successful write
-	Latency  time.Duration // of a call
-	Takeover time.Duration // the longest time without a successful write while one server is paused
-	// AllServersRead says that every server responds to reads.
-	AllServersRead bool
+	// Lessons are what the setup's clients have learned. Their type belongs to those clients.
+	Lessons any
 	// Mistake says what is wrong with the test. It stops the test.
 	Mistake error
 
@@ -27,30 +25,65 @@ type Rehearsal struct {
 	failure *kernel.Failure // of a check of the test; may be nil
 }
 
-// Rehearsal returns what the rehearsal has shown. If isRunning is true, this run is the rehearsal. The setup's clients must then
-// fill in the result, and stop the simulation.
-func (w *World) Rehearsal() (r *Rehearsal, isRunning bool) {
-	w.wantsRehearsal = true
+// Rehearsals holds the rehearsals of a test by their outlines. A setup that draws its workloads needs one for each choice.
+type Rehearsals map[string]*Rehearsal
+
+// stage says which rehearsal a run is, or needs.
+type stage struct {
+	rehearsals  Rehearsals
+	rehearsal   *Rehearsal // never nil
+	outline     string     // "" unless the setup has asked for a rehearsal
+	isRehearsal bool
+	wanted      string // the outline that a rehearsal must have; "" for any
+}
+
+var errOtherOutline = errors.New("the seed has drawn another outline")
+
+// Rehearsal returns what the rehearsal with an outline has shown. The outline is not empty, and says what the rehearsal depends on.
+// If isRunning is true, this run is the rehearsal. The setup's clients must then fill in the result, and stop the simulation.
+func (w *World) Rehearsal(outline string) (r *Rehearsal, isRunning bool) {
+	w.outline = outline
+	switch done := w.rehearsals[outline]; {
+	case w.isRehearsal && w.wanted != "" && w.wanted != outline:
+		w.rehearsal.Mistake = errOtherOutline // the run ends after the setup
+	case !w.isRehearsal && done != nil:
+		w.rehearsal = done
+	}
 	return w.rehearsal, w.isRehearsal
 }
 
+// hasWorkload reports whether the setup has asked for a rehearsal, as only a workload does.
+func (s *stage) hasWorkload() bool { return s.outline != "" }
+
 // needsRehearsal reports whether the setup has shown that the run must wait for a rehearsal.
 func (e *execution) needsRehearsal() bool {
-	return e.wantsRehearsal && !e.rehearsal.isDone && !e.isRehearsal && !e.recipe.isFirstStart
+	return e.hasWorkload() && !e.rehearsal.isDone && !e.isRehearsal && !e.recipe.isFirstStart
 }
 
-// rehearse fills r.Rehearsal. It returns nil, or a run that has hung or has a wrong setup.
-func (r Recipe) rehearse(deadline time.Time) (broken *Result) {
+// rehearse adds the rehearsal with an outline to r.Rehearsals. It returns nil, or a run that has hung or has a wrong setup.
+//
+// The rehearsal has the first seed that draws this outline, so it does not depend on the run that asks for it. Only an outline
+// that hardly any seed has is rehearsed with the seed of that run.
+func (r Recipe) rehearse(outline string, deadline time.Time) (broken *Result) {
+	const mostSeeds = 200
+	ownSeed := r.Seed
 	r.Config = run.Config{Seed: startup.FirstSeed, Display: r.Display, Silent: r.Display != logs.Labeled}
 	r.Options.MaxDelay = -1 // stalls are faults too: they would slow the system down, and spoil the measurements
-	r.isRehearsal = true
-	x := r.executeReseeded(deadline)
-	if x.TimeoutReason != "" || x.SetupErr != nil {
-		*r.Rehearsal = Rehearsal{}
-		return x
+	r.isRehearsal, r.wantedOutline = true, outline
+	for ; ; r.Seed++ {
+		if r.Seed == startup.FirstSeed+mostSeeds {
+			r.Seed, r.wantedOutline = ownSeed, ""
+		}
+		x := r.executeReseeded(deadline)
+		if x.TimeoutReason != "" || x.SetupErr != nil {
+			return x
+		}
+		if r.wantedOutline == "" || x.World.outline == outline {
+			r.Rehearsals[outline] = x.World.rehearsal
+			x.World.rehearsal.isDone, x.World.rehearsal.failure = true, x.Failure
+			return nil
+		}
 	}
-	r.Rehearsal.isDone, r.Rehearsal.failure = true, x.Failure
-	return nil
 }
 
 // failForRehearsal fails a run that has passed, if a check has failed in the rehearsal. The other runs usually show

@@ -62,7 +62,7 @@ func (e *execution) build() (ok bool) {
 		e.Sim.Fail(kernel.Failure{Kind: kind, Check: failure.SetupCheck, Message: message, Stack: string(debug.Stack())})
 	}()
 	e.recipe.Setup(&e.World)
-	e.Programs.HasWorkload = e.wantsRehearsal
+	e.Programs.HasWorkload = e.hasWorkload()
 	e.Machines.EndSetup()
 	e.Checks.EndSetup()
 	e.watchCalls()

@@ -50,14 +50,15 @@ type Recipe struct {
 	Setup   func(*World)
 
 	// The runs of a test share these fields. They are nil for a single run.
-	First     *startup.First
-	Rehearsal *Rehearsal
+	First      *startup.First
+	Rehearsals Rehearsals
 
 	// ShowPosition tells a debugger whose event is running. It may be nil.
 	ShowPosition func(node string, event uint64)
 
 	isFirstStart   bool
 	isRehearsal    bool
+	wantedOutline  string // of the rehearsal
 	onFirstProgram func()
 }
 
@@ -83,8 +84,7 @@ type World struct {
 	// Budget replaces the default budget of the test, unless it is 0.
 	Budget time.Duration
 
-	rehearsal                   *Rehearsal
-	wantsRehearsal, isRehearsal bool
+	stage
 }
 
 // newExecution returns a run with an empty world.
@@ -97,7 +97,7 @@ func newExecution(r Recipe) *execution {
 		e.conditions = r.Experiment.Conditions()
 		e.recipe.Branches = e.conditions.Branches
 	}
-	e.rehearsal, e.isRehearsal = cmp.Or(r.Rehearsal, new(Rehearsal)), r.isRehearsal
+	e.stage = stage{rehearsals: r.Rehearsals, rehearsal: new(Rehearsal), isRehearsal: r.isRehearsal, wanted: r.wantedOutline}
 	cfg := e.kernelConfig()
 	var rt *simgo.Runtime
 	var err error

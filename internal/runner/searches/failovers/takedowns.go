@@ -16,6 +16,7 @@ var ways = []way{
 	{name: "cut", kind: fault.Isolate},
 	{name: "cut", kind: fault.Partition},
 	{name: "one-way", kind: fault.OneWay},
+	{name: "deaf", kind: fault.Clog, isOnlyLong: true},
 	{name: "bridge", kind: fault.Bridge},
 	{name: "kill", kind: fault.Kill},
 	{name: "power-loss", kind: fault.PowerLoss},
@@ -30,6 +31,7 @@ type way struct {
 
 	eachProfile bool   // each profile of the rule gets a takedown, which is named after it
 	isBackward  bool   // the fault has the rule's lowest amount, which must be negative
+	isOnlyLong  bool   // only a long outage makes a takedown of it
 	during      string // the fault comes on top of the takedown with that name, which the rules must allow too
 }
 
@@ -54,7 +56,7 @@ func takedownsIn(allowed []fault.Allowance, rows []way) (list []Takedown) {
 	each := func(isCombined bool, add func(way, Takedown)) {
 		for _, a := range allowed {
 			for _, w := range rows {
-				if w.kind != a.Rule.Kind || (w.during != "") != isCombined {
+				if w.kind != a.Rule.Kind || (w.during != "") != isCombined || w.isOnlyLong && !a.IsLong {
 					continue
 				}
 				for _, t := range w.takedowns(a) {

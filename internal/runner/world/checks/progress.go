@@ -21,14 +21,33 @@ func (s *Set) Progress(name string, within time.Duration, check func(since time.
 		s.sim.Misuse(fmt.Errorf("faultline: Progress %q within %v: the time must be positive", name, within))
 		return
 	}
-	p := &progress{machines: s.machines, phases: s.phases, name: name, within: within, check: check}
+	s.addProgress(&progress{name: name, within: within, check: func(calmSince, periodBegan kernel.Time) error {
+		if err := check(time.Duration(periodBegan)); err != nil {
+			return fmt.Errorf("did not happen within %v, and no fault has touched a majority since %v: %w", within, calmSince, err)
+		}
+		return nil
+	}})
+}
+
+// WhileCalm is like [Set.Progress] for a check that keeps its own bound. It is called once in each period, with the time since
+// which faults have spared a majority.
+func (s *Set) WhileCalm(name string, period time.Duration, check func(calmSince time.Duration) error) {
+	if s.Reserve("Progress", name, true) {
+		s.addProgress(&progress{name: name, within: period, check: func(calmSince, _ kernel.Time) error {
+			return check(max(time.Duration(calmSince), s.phases.Ready))
+		}})
+	}
+}
+
+func (s *Set) addProgress(p *progress) {
+	p.machines, p.phases = s.machines, s.phases
 	isOn := func() bool { return !s.clients.LeftOut() && !s.phases.StartingUp }
 	s.sim.Observe(func(n *kernel.Node) {
 		if isOn() {
 			p.follow(n)
 		}
 	})
-	s.sim.Invariant(name, func(*kernel.Node) error {
+	s.sim.Invariant(p.name, func(*kernel.Node) error {
 		if !isOn() {
 			return nil
 		}
@@ -42,7 +61,7 @@ type progress struct {
 	phases   *plan.Phases
 	name     string
 	within   time.Duration
-	check    func(since time.Duration) error
+	check    func(calmSince, periodBegan kernel.Time) error
 	asked    kernel.Time // the last time
 
 	peers   []*peer  // servers, then clients
@@ -111,9 +130,8 @@ func (p *progress) askIfDue() kernel.Time {
 		return since.Add(p.within)
 	}
 	p.asked = now
-	if err := p.check(time.Duration(since)); err != nil {
-		p.machines.Sim.Fail(kernel.Failure{Kind: failure.KindLiveness, Check: p.name,
-			Message: fmt.Sprintf("did not happen within %v, and no fault has touched a majority since %v: %v", p.within, p.enough.since, err)})
+	if err := p.check(p.enough.since, since); err != nil {
+		p.machines.Sim.Fail(kernel.Failure{Kind: failure.KindLiveness, Check: p.name, Message: err.Error()})
 	}
 	return now.Add(p.within)
 }

@@ -60,6 +60,8 @@ type Plan struct {
 	HasListedOperations bool
 	// Writes becomes [run.Cluster.Writes].
 	Writes []string
+	// Outlast is how long some outages must last, so that a bound on progress can end. It may be 0.
+	Outlast time.Duration
 	// HasOwnLengths says that [Plan.SetOwnLengths] was called.
 	HasOwnLengths bool
 	// IsShortened says that the experiment has made the run shorter than the test's own runs.
@@ -146,6 +148,9 @@ func (p *Plan) AddScript(faults []fault.Fault) {
 // Arm plans the faults that follow the start-up phase. Everything it draws is fixed by the seed.
 func (p *Plan) Arm() error {
 	p.StartingUp = false
+	if p.Outlast > 0 {
+		p.rules = p.rules.Outlasting(p.Outlast)
+	}
 	p.rules = append(p.rules, p.services.Rules(p.rules)...)
 	for _, job := range p.programs.Jobs() {
 		p.injector.Finished(job.Node)

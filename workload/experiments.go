@@ -1,0 +1,198 @@
+package workload
+
+import (
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+	"time"
+
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/history"
+	"github.com/hmdsefi/faultline/internal/runner/takeover"
+	"github.com/hmdsefi/faultline/internal/runner/world/machines"
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/workload/internal/layout"
+)
+
+// The first run makes these experiments once its functions are known to work.
+
+// look returns the state of each part of an object, from the first server that shows it. It returns nil if some part stays hidden.
+func (r *rehearsal) look(o object) (states []any) {
+	for _, row := range r.newSurvey(o).rows {
+		var v *visit
+		r.retry(func() bool {
+			for i, node := 0, r.accepting(); i < len(r.names) && (v == nil || v.err != nil); i, node = i+1, r.after(node) {
+				v = r.visit(row.part, node)
+			}
+			return v.err == nil
+		})
+		if v.err != nil {
+			return nil
+		}
+		states = append(states, v.state)
+	}
+	return states
+}
+
+// tryErrors writes at each server, and finds out whether its errors have an effect. A write comes right after the reads,
+// so that it meets a rate limit.
+func (r *rehearsal) tryErrors(o object) error {
+	const triesAtLeader, effectDelay = 8, time.Second
+	if _, isLock := o.(*lock); isLock { // it has no anonymous write
+		return nil
+	}
+	for _, node := range slices.Concat(slices.Repeat([]string{r.accepting()}, triesAtLeader), r.names) {
+		before, isLeader := r.look(o), node == r.confirmer
+		op := r.nextWrite(o)
+		got := r.call(0, op, node)
+		if got.err != nil && r.lessons.conflicts[functionSays{casFunction.name, layout.Mask(got.err.Error())}] {
+			return fmt.Errorf("%s gets the response of a swap that has lost, so that response does not show a loss; write %s yourself:\n%s",
+				op.function.field, casFunction.field, r.describe(got))
+		}
+		if got.Status != history.Unknown || !got.isIdle || isAccepted(got.err) {
+			continue
+		}
+		r.client.Sleep(effectDelay)
+		if before != nil && reflect.DeepEqual(before, r.look(o)) {
+			seen := r.lessons.harmless[kindOf(got.err)]
+			r.lessons.harmless[kindOf(got.err)] = harmlessError{max(seen.took, got.Return.Time-got.Invoke.Time), seen.isOfLeader || isLeader}
+		}
+	}
+	return nil
+}
+
+// learnHabits notes how the servers turn reads away. It asks again for a while, because a server may be busy or may still be starting.
+func (r *rehearsal) learnHabits() error {
+	const forBusy, forSilent = 5 * time.Second, time.Minute
+	s := r.newSurvey(r.objects...)
+	var turnedAway []*visit
+	for gainedAt := r.now(); ; r.client.Sleep(max(time.Second, (r.now()-gainedAt)/2)) {
+		if s.ask(r.names, nil) {
+			gainedAt = r.now()
+		}
+		turnedAway = s.failures()
+		wait := forBusy
+		if slices.ContainsFunc(turnedAway, func(v *visit) bool { return !v.last.isAnswered }) {
+			wait = forSilent
+		}
+		if len(turnedAway) == 0 || r.now()-gainedAt >= wait {
+			break
+		}
+	}
+	for _, v := range turnedAway {
+		if response, ok := errors.AsType[unreadable](v.err); ok {
+			return fmt.Errorf("a success cannot be read: %v\n%w\nif such a response is right, write that function yourself", v.last.Operation, response.why)
+		}
+		r.lessons.usual[habitOf(v.last)] = true
+	}
+	return nil
+}
+
+// measureTakeover pauses each server in turn, until another server confirms a write. A pause is the slowest fault to
+// notice, because it resets no connection.
+func (r *rehearsal) measureTakeover() {
+	if !r.awaitWrite(nil) { // an administrative operation may have caused an election
+		return
+	}
+	for _, victim := range r.servers {
+		pausedAt := r.now()
+		r.strike(victim.Pause)
+		isReplaced := r.awaitWrite(victim)
+		var took time.Duration
+		r.simulator(func() {
+			took, _ = takeover.Measure(r.world.History().All(), takeover.Outage{Start: pausedAt, End: r.now() + 1}, r.parts.Plan.Writes)
+		})
+		r.strike(victim.Resume)
+		if !isReplaced { // the long outages of the search show that
+			return
+		}
+		r.lessons.takeover = max(r.lessons.takeover, took)
+		r.client.Sleep(max(2*took, time.Second)) // it catches up
+	}
+}
+
+// strike does something to a node, in an event of its own.
+func (r *rehearsal) strike(f func()) {
+	r.simulator(func() { r.parts.Sim.After(0, f) })
+	r.client.Sleep(time.Microsecond)
+}
+
+// awaitWrite waits until a server other than the victim confirms a write. Its timeouts grow with the time that has passed, so a
+// request that hangs spoils the measurement only a little.
+func (r *rehearsal) awaitWrite(victim *kernel.Node) bool {
+	defer func(timeout time.Duration) { r.timeout = timeout }(r.timeout)
+	limit := longestTakeover
+	if !r.opt.promises(Progress) { // only the length of a run depends on it
+		limit = 3 * time.Minute
+	}
+	for began := r.now(); r.now()-began < limit; {
+		for _, server := range r.servers {
+			if server == victim {
+				continue
+			}
+			step := max(shortestPause, (r.now()-began)/16)
+			r.timeout = max(step, 8*r.lessons.latency)
+			got := r.call(0, r.nextWrite(r.objects[0]), server.Name())
+			if got.err == nil {
+				return true
+			}
+			r.client.Sleep(max(got.Invoke.Time+step-r.now(), 0))
+		}
+	}
+	return false
+}
+
+// tryPowerLoss finds callback servers that keep their data outside the simulation, where no fault can reach it.
+func (r *rehearsal) tryPowerLoss() error {
+	var holders []*machines.Machine
+	r.simulator(func() { holders = r.disklessMachines() })
+	if len(holders) == 0 {
+		return nil
+	}
+	for _, o := range r.objects {
+		r.succeed(r.nextWrite(o))
+	}
+	for _, m := range holders {
+		r.strike(m.PowerLoss)
+	}
+	for _, m := range holders {
+		r.strike(m.Start)
+	}
+	known := len(r.records)
+	for _, o := range r.objects {
+		r.look(o)
+	}
+	for _, read := range r.records[known:] {
+		if values := valuesOf(read.Output); len(values) > 0 && values[0] != "0" && !wasWrittenIn(r.records[known:], values[0]) {
+			return fmt.Errorf("data has survived a power loss of all servers, although no simulated disk was written: %v\n"+
+				"no fault reaches real files or the test's variables; store the data with Node.Disk, and run faultline vet to find real files", read.Operation)
+		}
+	}
+	return nil
+}
+
+func wasWrittenIn(records []record, value string) bool {
+	return slices.ContainsFunc(records, func(r record) bool { return inputOf(r.Operation).Value == value })
+}
+
+// disklessMachines returns the machines other than clients, if the test's faults let them crash, and none has written to its disk.
+func (c *cluster) disklessMachines() (all []*machines.Machine) {
+	isCrash := func(kind fault.Kind) bool {
+		return c.parts.Plan.IsScripted(kind) || slices.ContainsFunc(c.parts.Plan.Rules(), func(r fault.Rule) bool { return r.Kind == kind })
+	}
+	mayCrash := !c.parts.Plan.HasRules() || slices.ContainsFunc([]fault.Kind{fault.Kill, fault.PowerLoss, fault.Outage}, isCrash)
+	if !mayCrash || !c.hasCallbacks || !c.opt.promises(Persistence) {
+		return nil
+	}
+	for _, m := range c.parts.Machines.All() {
+		switch {
+		case m == nil || slices.Contains(c.parts.Machines.Group(machines.Clients), m) || !m.Alive():
+		case m.Kind != machines.Callback || m.IsKeptUp || m.HasWritten():
+			return nil
+		default:
+			all = append(all, m)
+		}
+	}
+	return all
+}

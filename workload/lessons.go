@@ -1,0 +1,29 @@
+package workload
+
+import (
+	"time"
+
+	"github.com/hmdsefi/faultline/workload/internal/layout"
+)
+
+// lessons are what the first run has learned about the system. The other runs only read them.
+type lessons struct {
+	start    time.Duration // how long clients wait for their first successful write
+	latency  time.Duration // of a call
+	takeover time.Duration // the longest one, while one server is paused
+
+	readers   map[readerName]*layout.Reader
+	conflicts map[functionSays]bool // see [Call.hasSeenConflict]
+
+	harmless map[string]harmlessError // by the kind of the error
+	usual    habits
+}
+
+func newLessons() *lessons {
+	return &lessons{
+		readers:   map[readerName]*layout.Reader{},
+		conflicts: map[functionSays]bool{},
+		harmless:  map[string]harmlessError{},
+		usual:     habits{},
+	}
+}

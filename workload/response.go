@@ -1,0 +1,107 @@
+package workload
+
+import (
+	"errors"
+	"net/http"
+	"slices"
+	"strconv"
+
+	"github.com/hmdsefi/faultline/workload/internal/layout"
+)
+
+// The patterns of the values that workloads write, and of counts.
+const (
+	valuePattern  = `(?:[kb]\d+|` + entryPrefix + `|` + itemPrefix + `|` + ownerPrefix + `)-c\d+(?:-\d+)+`
+	numberPattern = `-?\d+`
+)
+
+// unreadable is a success whose values cannot be found. It is the error of a function, and the output in the history.
+type unreadable struct {
+	Response string
+	why      error
+}
+
+func (u unreadable) Error() string { return "cannot read " + u.Response }
+
+// read sends a request, and returns the values in its response. The status 404 means that there are none.
+func (r request) read(c Call, shape layout.Shape, key string) ([]string, error) {
+	x := r.send(c, "key", key)
+	if !x.isSuccess() {
+		return nil, x.failure(http.StatusNotFound)
+	}
+	reader := r.reader(c, shape)
+	if c.op.isRight != nil && !reader.Learn(x.body, key, c.op.isRight) {
+		return nil, unreadable{Response: x.response()}
+	}
+	values, err := reader.Read(x.body, key)
+	if err != nil {
+		return nil, unreadable{x.response(), err}
+	}
+	return values, nil
+}
+
+// reader returns what the first run has learned about the responses to the request.
+func (r request) reader(c Call, shape layout.Shape) *layout.Reader {
+	name := readerName{r.method, r.path, r.body, shape}
+	if reader := c.caller.lessons.readers[name]; reader != nil {
+		return reader
+	}
+	pattern := valuePattern
+	if shape == layout.Number {
+		pattern = numberPattern
+	}
+	reader := layout.NewReader(shape, pattern)
+	if c.op.isRight != nil {
+		c.caller.lessons.readers[name] = reader
+	}
+	return reader
+}
+
+// readerName identifies a request that reads.
+type readerName struct {
+	method, path, body string
+	shape              layout.Shape
+}
+
+// readValue is like read for one value. It returns "" for none.
+func (r request) readValue(c Call, key string) (string, error) {
+	values, err := r.read(c, layout.Value, key)
+	if len(values) == 0 {
+		return "", err
+	}
+	return values[0], nil
+}
+
+// readNumber is like read for a count. It returns 0 for none.
+func (r request) readNumber(c Call) (int64, error) {
+	values, err := r.read(c, layout.Number, "")
+	if len(values) == 0 {
+		return 0, err
+	}
+	count, err := strconv.ParseInt(values[0], 10, 64)
+	if err != nil {
+		return 0, unreadable{strconv.Quote(values[0]), errors.New("a count must be an integer")}
+	}
+	return count, nil
+}
+
+// isConflict reports whether a response may say that a condition does not hold. It may also ask the client to try again.
+func (x *exchange) isConflict() bool {
+	return x.status == http.StatusNotFound || slices.Contains(conflicts, x.status)
+}
+
+// gist returns a response without the words that vary, such as values and versions.
+func (x *exchange) gist() string { return layout.Mask(x.response()) }
+
+// hasSeenConflict reports whether the first run has seen a response when the condition of the function did not hold. In that
+// run, it notes the response if the operation is expected to have this output.
+func (c Call) hasSeenConflict(response string, output ...string) bool {
+	seen, name := c.caller.lessons.conflicts, functionSays{c.op.function.name, response}
+	if c.op.isRight != nil && c.op.isRight(output) {
+		seen[name] = true
+	}
+	return seen[name]
+}
+
+// functionSays is a response to one function.
+type functionSays struct{ function, response string }
