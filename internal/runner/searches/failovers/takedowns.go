@@ -21,6 +21,7 @@ var ways = []way{
 	{name: "kill", kind: fault.Kill},
 	{name: "power-loss", kind: fault.PowerLoss},
 	{name: "pause", kind: fault.Pause, eachProfile: true},
+	{name: "cut-clock-back", kind: fault.ClockStep, isBackward: true, during: "cut"}, // a lease then seems to last
 }
 
 // way says how the search makes a fault from a rule. By default the fault has the rule's first profile, and its largest
