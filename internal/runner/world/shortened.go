@@ -11,10 +11,9 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 )
 
-// An experiment may end the fault phase early, see [run.Conditions.FaultPhase].
-
-// mayHaveFailedForItsLength reports whether a shortened run must be repeated at full length. A test's setup, clients
-// and final checks may rely on that length. Its invariants and its servers cannot.
+// mayHaveFailedForItsLength reports whether a run that [run.Conditions.FaultPhase] has shortened must be repeated at
+// full length. A test's setup, clients and final checks may rely on that length.
+// Its invariants and its servers cannot.
 func (e *execution) mayHaveFailedForItsLength(x *Result) bool {
 	f := x.Failure
 	switch {

@@ -13,32 +13,32 @@ import (
 	"github.com/hmdsefi/faultline/scenario/internal/system"
 )
 
-// isFailover reports whether a run belongs to the search of failovers, or replays such a run.
-func isFailover(p *plan.Plan) bool {
+// isAroundOutage reports whether a run belongs to the search of failovers, or replays such a run.
+func isAroundOutage(p *plan.Plan) bool {
 	isMark := func(c kernel.Choice) bool { return c.Point == choice.AroundOutage }
 	_, isOfSearch := p.Experiment.(*failovers.Run)
 	return isOfSearch || p.Replay != nil && slices.ContainsFunc(p.Replay.Choices, isMark)
 }
 
-// prepareFailover marks the schedule of such a run, and sets its phases.
-func prepareFailover(m *model.Model, s *system.System) {
+// prepareOutage marks the schedule of such a run, and sets its phases.
+func prepareOutage(m *model.Model, s *system.System) {
 	s.Sim.ChoicePoint(choice.AroundOutage).Settle(0, 1)
 	switch planned := s.Plan.Conditions.FaultPhase; {
 	case s.Plan.Replay != nil: // The schedule has the length.
 		s.Plan.SetLengths(time.Millisecond, m.Settle)
 	case planned == 0:
-		s.Plan.SetLengths(m.FailoverPhase(), m.Settle)
+		s.Plan.SetLengths(m.OutagePhase(), m.Settle)
 	default: // The steps need their time, however short the outage is.
 		s.Plan.SetLengths(max(planned, m.FaultPhase()), m.Settle)
 	}
 }
 
-// offerFailovers tells the search of failovers what it may do. It takes away only replicas, because nothing replaces
+// offerReplicas tells the search of failovers what it may do. It takes away only replicas, because nothing replaces
 // another server.
 //
 // With the default faults, an outage may last for minutes, and a cut also takes away the services. That is where
 // replicas keep their leases.
-func offerFailovers(s *system.System, hasDefaultFaults bool) {
+func offerReplicas(s *system.System, hasDefaultFaults bool) {
 	s.Plan.HasListedOperations = true
 	s.Plan.Allowances = func() []fault.Allowance {
 		rules := s.Plan.Rules()

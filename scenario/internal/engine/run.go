@@ -250,7 +250,7 @@ func (r *runner) build(w *faultline.World, parts *world.World) {
 	c.Transcribe(parts.Sim)
 	replicas, noReplicas := c.ReplicaSets()
 	c.System.Replicas, c.System.Settle = replicas, m.Settle
-	offerFailovers(c.System, !parts.Plan.HasRules())
+	offerReplicas(c.System, !parts.Plan.HasRules())
 	if !parts.Plan.HasRules() {
 		setDefaultFaults(w, c.System)
 	}
@@ -315,8 +315,8 @@ func (r *runner) prepare(p *play.Player) (act func()) {
 	case isOfTrial:
 		p.System.Sim.ChoicePoint(a.Choice().Point).SettleOf(0, a.Choice().Of, 1)
 		plan.SetLengths(trial.PhasesOf(m, a.Trial))
-	case isFailover(plan):
-		prepareFailover(m, p.System)
+	case isAroundOutage(plan):
+		prepareOutage(m, p.System)
 		return func() { p.Play(a, play.SendAroundOutage) }
 	case plan.Experiment != nil:
 		plan.SetLengths(m.FaultPhase()+m.SlowJobTime(), m.Settle)

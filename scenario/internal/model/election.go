@@ -56,8 +56,8 @@ func (e *Election) Match(r Refusal) (isKnown, hasNoEffect bool) {
 // Promptly is the time within which a response arrives if its handler waits for nothing.
 const Promptly = 100 * time.Millisecond
 
-// FailoverPhase returns how long faults strike in a run of the search of failovers, unless the run has a length of its own.
-func (m *Model) FailoverPhase() time.Duration { return m.FaultPhase() + 2*m.Settle }
+// OutagePhase returns how long faults strike in a run of the search of failovers, unless the run has a length of its own.
+func (m *Model) OutagePhase() time.Duration { return m.FaultPhase() + 2*m.Settle }
 
 // limitsOfReplicas says what a pass does not cover in a service with replicas.
 func (m *Model) limitsOfReplicas() (lines []string) {

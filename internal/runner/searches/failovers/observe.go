@@ -21,10 +21,8 @@ type Observation struct {
 
 	// These fields are for a run with faults.
 	Fired bool // all of its faults have happened
-	// Takeover is how long clients have waited until each kind of operation succeeded again, while the first fault lasted.
-	// It is 0 if nothing has succeeded, if the run is stalled, and if the fault has waited for a trigger.
-	Takeover time.Duration
-	// IsStalled says that some kind of operation has stopped succeeding for as long as that fault lasted.
+	// These fields are what [takeover.Measure] says of the first outage. They are zero if it has waited for a trigger.
+	Takeover  time.Duration
 	IsStalled bool
 }
 
@@ -53,7 +51,8 @@ func (r *Run) Observe(x *run.Result) any {
 		})
 	}
 	if first := r.Outages[0]; o.Fired && first.Trigger == "" {
-		o.Takeover, o.IsStalled = takeover.Measure(h.All(), takeover.Outage{Start: first.At, End: first.At + first.For}, x.System.Cluster().Writes)
+		away := takeover.Outage{Start: first.At, End: first.At + first.For}
+		o.Takeover, o.IsStalled = takeover.Measure(h.All(), away, x.System.Cluster().Writes)
 	}
 	return o
 }

@@ -1,6 +1,7 @@
 package sites
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -116,7 +117,7 @@ func (s *strategy) Learn(o *search.Outcome) {
 		s.coverage.fail(r.entry, s.runAt(r.at).Name, o.Result)
 		return
 	}
-	seen := search.Observed[observation](o)
+	seen := observed(o)
 	s.coverage.pass(r.entry, seen.LastFault)
 	isListed := func(trial fault.Trial) bool {
 		return !trial.FollowsUp && slices.Contains(s.listed[r.at.Phase], trial.Site)
@@ -124,9 +125,14 @@ func (s *strategy) Learn(o *search.Outcome) {
 	s.revealed = append(s.revealed, s.list(r, slices.DeleteFunc(seen.Revealed, isListed))...)
 }
 
+// observed returns what a run has shown. A run that has hung shows nothing, even if that failure is accepted.
+func observed(o *search.Outcome) *observation {
+	return cmp.Or(search.Observed[observation](o), new(observation))
+}
+
 // learnSurvey takes a run without faults. If it has failed or has no sites, the surveys begin again with the next seed.
 func (s *strategy) learnSurvey(o *search.Outcome) {
-	isUseful := !o.Failed && search.Observed[observation](o).HasSites
+	isUseful := !o.Failed && observed(o).HasSites
 	if o.Failed || isUseful {
 		s.coverage.count(o.Failed)
 	}
