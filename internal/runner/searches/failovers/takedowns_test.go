@@ -32,7 +32,7 @@ func injectorWithServers(count int) *fault.Injector {
 
 func TestTakedowns(t *testing.T) {
 	servers := fault.Target{Group: "servers"}
-	written := fault.Rule{Kind: fault.Isolate, Every: time.Second, For: fault.Span{ms, sec}, Target: servers}
+	written := fault.Rule{Kind: fault.Isolate, Every: time.Second, For: fault.Span{Min: ms, Max: sec}, Target: servers}
 	shortened := fault.Default().Only(fault.Kill)
 	shortened[0].For.Max = 100 * ms
 	capped := fault.Default().Only(fault.Kill, fault.Pause)
@@ -54,8 +54,8 @@ func TestTakedowns(t *testing.T) {
 		{"a cap on all defaults", 3, capped, "kill up to 2s, pause up to 2s, pause-stop-clock up to 2s, pause-timers-last up to 2s"},
 		{"a role", 3, fault.LeaderClocks("leader"), ""},
 		{"a kill for good", 3, fault.Rules{{Kind: fault.Kill, Every: sec, Target: servers}}, ""},
-		{"another target", 3, fault.Rules{{Kind: fault.Kill, Every: sec, For: fault.Span{ms, sec}, Target: fault.Target{Nodes: []string{"n2"}}}}, ""},
-		{"only majorities", 5, fault.Rules{{Kind: fault.Partition, Every: sec, For: fault.Span{ms, sec}, Target: servers, Picks: []fault.Pick{fault.Majority}}}, ""},
+		{"another target", 3, fault.Rules{{Kind: fault.Kill, Every: sec, For: fault.Span{Min: ms, Max: sec}, Target: fault.Target{Nodes: []string{"n2"}}}}, ""},
+		{"only majorities", 5, fault.Rules{{Kind: fault.Partition, Every: sec, For: fault.Span{Min: ms, Max: sec}, Target: servers, Picks: []fault.Pick{fault.Majority}}}, ""},
 		{"long outages", 3, fault.LongOutages().Only(fault.Pause), "long-pause up to 3m0s"},
 	}
 	for _, test := range tests {
@@ -89,7 +89,7 @@ func TestTakedownsSpareANodeThatNeverRestarts(t *testing.T) {
 }
 
 func TestTakedownsStayWithinTheSameMinority(t *testing.T) {
-	rule := fault.Rule{Kind: fault.Kill, Every: sec, For: fault.Span{ms, sec}, Target: fault.Target{Group: "servers"}, Picks: []fault.Pick{fault.SameMinority}}
+	rule := fault.Rule{Kind: fault.Kill, Every: sec, For: fault.Span{Min: ms, Max: sec}, Target: fault.Target{Group: "servers"}, Picks: []fault.Pick{fault.SameMinority}}
 	if list := takedownsIn(injectorWithServers(3).Allowances(fault.Rules{rule}), ways); len(list) != 1 {
 		t.Errorf("the rule allows %v, want a kill of one server", list)
 	}
