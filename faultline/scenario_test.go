@@ -5,16 +5,12 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"path/filepath"
-	"runtime"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/runner/driver"
-	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simnet"
 )
@@ -408,70 +404,6 @@ func stateScenarios() map[string]scenario {
 				break
 			}
 		})},
-	}
-}
-
-// workerScenarios are sweeps that are slow enough for workers. f is called at the end of each
-// run with a number that the seed decides.
-func workerScenarios() map[string]scenario {
-	var cold sync.Once
-	slow := func(f func(w *World, n uint64)) func(*testing.T, *World) {
-		return func(_ *testing.T, w *World) {
-			w.Server("n1", func(n *Node) kernel.Handler { return &echo{n: n} })
-			w.Final("end", func() error {
-				time.Sleep(5 * time.Millisecond)
-				n := w.Sim().Stream("number").At(0) % 1000
-				fmt.Println("number", n)
-				f(w, n)
-				return nil
-			})
-		}
-	}
-	going := Options{KeepGoing: true, ShrinkBudget: -1}
-	return map[string]scenario{
-		"slow": {setup: slow(func(*World, uint64) {})},
-		"slow-fails": {opt: going, setup: slow(func(w *World, n uint64) {
-			if n%25 == 0 {
-				w.Fail("number", "planted %d", n)
-			}
-		})},
-		"slow-exits": {setup: slow(func(_ *World, n uint64) {
-			if env.WorkerOf != "" && n%25 == 0 {
-				os.Exit(3)
-			}
-		})},
-		"slow-fails-elsewhere": {setup: slow(func(w *World, _ uint64) {
-			if env.WorkerOf != "" {
-				w.Fail("number", "planted elsewhere")
-			}
-		})},
-		"slow-process-state": {setup: slow(func(w *World, _ uint64) {
-			w.Sim().Log("process", kernel.Int("id", int64(os.Getpid())))
-		})},
-		"slow-prints-processors": {setup: slow(func(*World, uint64) { fmt.Println("processors:", runtime.GOMAXPROCS(0)) })},
-		"slow-traces-processors": {setup: slow(func(w *World, _ uint64) {
-			fmt.Println("processors:", runtime.GOMAXPROCS(0))
-			w.Sim().Log("processors", kernel.Int("count", int64(runtime.GOMAXPROCS(0))))
-		})},
-		"slow-cold-worker": {setup: slow(func(w *World, _ uint64) {
-			if env.WorkerOf != "" {
-				cold.Do(func() { w.Sim().Log("cold") })
-			}
-		})},
-		"slow-hangs": {setup: slow(func(*World, uint64) {
-			if env.WorkerOf != "" {
-				_ = os.WriteFile(filepath.Join(os.Getenv("WORKER_PIDS"), fmt.Sprint(os.Getpid())), nil, 0o600)
-				time.Sleep(time.Minute)
-			}
-		})},
-	}
-}
-
-// logProcess appends the number of this process to the file that SCENARIO_LOG names, if any.
-func logProcess() {
-	if log, err := os.OpenFile(os.Getenv("SCENARIO_LOG"), os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600); err == nil {
-		_, _ = fmt.Fprintln(log, os.Getpid())
-		_ = log.Close()
 	}
 }
 
