@@ -37,7 +37,7 @@ func (c *cluster) addAudit() {
 	for _, name := range c.checks() {
 		c.parts.Checks.FinalAtAnyLength(name, func() error {
 			if !a.isDone {
-				a.isDone, a.verdict = true, verdict{checkResponds, a.describeHang()}
+				a.isDone, a.verdict = true, verdict{checkResponds, a.whyUnfinished()}
 			}
 			if name == a.verdict.check {
 				return a.verdict.err
@@ -51,10 +51,9 @@ func (c *cluster) addAudit() {
 	})
 }
 
-// isAtWork reports whether the audit will still come to a verdict. A function may ignore its timeout, and never return.
+// isAtWork reports whether the audit will still come to a verdict.
 func (a *audit) isAtWork() bool {
-	isHung := a.waitingFor != nil && !a.waitingFor.Done() && a.now() > a.waitingFor.Invoke.Time+4*a.timeout
-	return !a.isDone && !isHung && a.client != nil && a.client.Node().Alive()
+	return !a.isDone && !a.isHung(4*a.timeout) && a.client != nil && a.client.Node().Alive()
 }
 
 // bound returns how long the system may take to recover.
@@ -63,6 +62,10 @@ func (a *audit) bound() time.Duration { return a.times.patience + a.outages.back
 func (a *audit) run() {
 	a.process.SleepUntil(kernel.Time(a.quiet()))
 	a.awaitSilence()
+	if !a.lessons.isComplete {
+		a.simulator(func() { a.isDone = true })
+		return
+	}
 	a.deadline = a.now() + a.bound()
 	found := a.settle()
 	if found.err == nil && a.mustServe() {
@@ -183,6 +186,8 @@ func (a *audit) readServers(s *survey) (unsettled verdict) {
 
 // checkRecovery demands that some server shows a part, and that each other server turns the read away as a healthy server does.
 func (a *audit) checkRecovery(r *row, survivors []string, mustServe bool) verdict {
+	var standbys []string
+	a.simulator(func() { standbys = a.mayBeSilent(r.silent(survivors)) })
 	var failures, unusual []error
 	for _, node := range survivors {
 		v := r.visits[node]
@@ -190,8 +195,9 @@ func (a *audit) checkRecovery(r *row, survivors []string, mustServe bool) verdic
 			continue
 		}
 		failures = append(failures, v.failure())
-		isLost := v.last.redirect != "" && !r.leadsToService(v)
-		if r.isDigest || v.hasBegun || isLost || !a.isUsual(v.last) {
+		isUsual := slices.Contains(standbys, node) || v.last.isAnswered && a.isUsual(v.last)
+		isAstray := v.last.redirect != "" && !r.leadsToService(v)
+		if r.isDigest || v.hasBegun || isAstray || !isUsual {
 			unusual = append(unusual, v.failure())
 		}
 	}
@@ -247,10 +253,10 @@ func (a *audit) insist(write func(id string) operation) (err error) {
 	return err
 }
 
-// describeHang says why the audit has not ended.
-func (a *audit) describeHang() error {
+// whyUnfinished says why the audit has not ended.
+func (a *audit) whyUnfinished() error {
 	if a.waitingFor == nil || a.waitingFor.Done() {
 		return errors.New("the client that makes the final reads is down; let no fault of the script hit it")
 	}
-	return fmt.Errorf("a call has not returned; let its function end when the Call does\n%v", a.waitingFor)
+	return a.describeHang()
 }

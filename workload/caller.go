@@ -159,6 +159,15 @@ func (c *caller) callAny(round int, op operation) (r result) {
 	return r
 }
 
+// isHung reports whether the latest call has ignored its timeout, and has lasted longer than a limit.
+func (c *caller) isHung(limit time.Duration) bool {
+	return c.waitingFor != nil && !c.waitingFor.Done() && c.now() > c.waitingFor.Invoke.Time+limit
+}
+
+func (c *caller) describeHang() error {
+	return fmt.Errorf("a call has not returned; let its function end when the Call does\n%v", c.waitingFor)
+}
+
 func isDialError(err error) bool {
 	failed, ok := errors.AsType[*net.OpError](err)
 	return ok && failed.Op == "dial"

@@ -84,9 +84,28 @@ func (r *rehearsal) learnHabits() error {
 		if response, ok := errors.AsType[unreadable](v.err); ok {
 			return fmt.Errorf("a success cannot be read: %v\n%w\nif such a response is right, write that function yourself", v.last.Operation, response.why)
 		}
-		r.lessons.usual[habitOf(v.last)] = true
+		if v.last.isAnswered {
+			r.lessons.usual[habitOf(v.last)] = true
+		}
 	}
+	r.simulator(func() { r.noteSilences(s) })
 	return nil
+}
+
+func (r *rehearsal) noteSilences(s *survey) {
+	seen := &r.lessons.silences
+	var running []string
+	for _, server := range r.servers {
+		if server.Alive() {
+			running = append(running, server.Name())
+		} else {
+			seen.stopped = append(seen.stopped, server.Name())
+		}
+	}
+	for _, row := range s.rows {
+		seen.silent = max(seen.silent, len(row.silent(running)))
+	}
+	seen.responding = len(running) - seen.silent
 }
 
 // measureTakeover pauses each server in turn, until another server confirms a write. A pause is the slowest fault to
@@ -153,6 +172,7 @@ func (r *rehearsal) tryPowerLoss() error {
 	for _, o := range r.objects {
 		r.succeed(r.nextWrite(o))
 	}
+	r.first.HasLeftTheTest = true
 	for _, m := range holders {
 		r.strike(m.PowerLoss)
 	}

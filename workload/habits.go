@@ -4,24 +4,54 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 )
 
 // habits are the ways in which healthy servers turn a read away. A follower may redirect, and a shard may refuse the keys of other
 // shards. After the faults, each server must serve each read, or turn it away in one of these ways.
 type habits map[string]bool
 
-// habitOf returns how a call has been turned away. Only the same server may be silent again, such as a server of another kind.
+// habitOf returns how a response has turned a call away.
 func habitOf(r result) string {
-	response, hasStatus := errors.AsType[*statusError](r.err)
-	switch {
-	case r.redirect != "":
+	if r.redirect != "" {
 		return "redirect"
-	case !r.isAnswered:
-		return "silence of " + inputOf(r.Operation).Node
-	case hasStatus:
+	}
+	if response, ok := errors.AsType[*statusError](r.err); ok {
 		return fmt.Sprint("status ", response.status)
 	}
 	return "error"
+}
+
+// silences says which healthy servers do not respond to a read at all. A standby may listen only once it leads, and a server of
+// another kind never does. Roles change, so only the numbers of such servers count.
+type silences struct {
+	silent, responding int
+	stopped            []string // the servers that do not run in the first place, such as spares
+}
+
+// allows returns how many running servers may be silent.
+func (s silences) allows(servers int) int {
+	if s.silent == 0 {
+		return 0
+	}
+	return max(s.silent, servers-len(s.stopped)-s.responding) // the setup may draw the number of servers
+}
+
+// mayBeSilent returns the servers that need not respond to a read, among those that have not.
+func (c *cluster) mayBeSilent(silent []string) (excused []string) {
+	const steadyFor = time.Minute // since its last exit; a server in a crash loop is no standby
+	allowed := c.lessons.silences.allows(len(c.servers))
+	for _, node := range silent {
+		server := c.parts.Sim.Node(node)
+		exitedAt, hasExited := c.outages.exits[server]
+		isSteady := server.Alive() && (!hasExited || exitedAt < max(c.quiet(), c.now()-steadyFor))
+		if slices.Contains(c.lessons.silences.stopped, node) {
+			excused = append(excused, node)
+		} else if isSteady && allowed > 0 {
+			excused, allowed = append(excused, node), allowed-1
+		}
+	}
+	return excused
 }
 
 // calmReads is what a run has seen of its servers between its first success and its first fault. The first run shows only one
@@ -48,13 +78,13 @@ func (c *cluster) noteHabit(op operation, r result) {
 	}
 }
 
-// isUsual reports whether a healthy server may turn a read away like this.
+// isUsual reports whether a healthy server may turn a read away with this response.
 func (c *cluster) isUsual(r result) bool {
 	habit := habitOf(r)
 	switch {
 	case c.lessons.usual[habit]:
 		return true
-	case !c.parts.Draws.UsesSeed() || !r.isAnswered:
+	case !c.parts.Draws.UsesSeed():
 		return false
 	}
 	return c.calm.usual[habit] || len(c.calm.answered) < len(c.names)

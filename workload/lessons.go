@@ -17,6 +17,10 @@ type lessons struct {
 
 	harmless map[string]harmlessError // by the kind of the error
 	usual    habits
+	silences silences
+
+	// isComplete is false if a check has ended the first run early. The other runs can then be judged only by that check.
+	isComplete bool
 }
 
 func newLessons() *lessons {

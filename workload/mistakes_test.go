@@ -122,6 +122,12 @@ func TestWrongFunctionsStopTheTest(t *testing.T) {
 		"Queue.Take does not return": func(s *store) workload.Workload {
 			return workload.Queue{Put: s.log().Append, Take: s.queue().Take}
 		},
+		"a call has not returned": func(s *store) workload.Workload {
+			return workload.Counter{Get: s.counter().Get, Increment: func(c workload.Call) error {
+				c.Client.Sleep(24 * time.Hour)
+				return nil
+			}}
+		},
 		"Lock.Acquire fails at every server": func(s *store) workload.Workload {
 			return workload.Lock{Acquire: s.lock().Acquire, Release: s.writer("compact")}
 		},
@@ -175,4 +181,18 @@ func TestFailureOfTheFirstRunIsNotLost(t *testing.T) {
 	if err != nil || out.Failure == nil || out.Failure.Check != "the first run" {
 		t.Errorf("the run ends with %v, %v", out.Failure, err)
 	}
+}
+
+// TestCrashInTheFirstRunIsNoMistake has a server that panics while the client still waits for its first write.
+func TestCrashInTheFirstRunIsNoMistake(t *testing.T) {
+	wantVerdict(t, 1, "no quorum", func(w *faultline.World) {
+		s := addFronts(w, func(f *front, _ command) reply {
+			if f.now() > time.Second {
+				panic("no quorum")
+			}
+			return reply{Refusal: "no leader"}
+		})
+		workload.Add(w, workload.Options{}, s.keys())
+		w.Faults(nil)
+	})
 }

@@ -120,6 +120,12 @@ func TestEachServerMustRecover(t *testing.T) {
 		"redirects to itself":  {afterRestart(reply{Leader: "n3"}), lost},
 		"shards that redirect": {shards(func(owner string) reply { return reply{Leader: owner} }), ""},
 		"shards that refuse":   {shards(func(string) reply { return reply{Refusal: "another shard"} }), ""},
+		"standbys": {func(f *front, c command) reply {
+			if hasMoved := f.node.Sim().Node("n3").Boot() > 1; f.node.Name() != map[bool]string{false: "n3", true: "n1"}[hasMoved] {
+				return silence
+			}
+			return f.apply(c)
+		}, ""},
 		"one key stays locked": {func(f *front, c command) reply {
 			if c.Do == "put" && c.Key == "k1" && f.node.Sim().Node("n3").Boot() > 1 {
 				return reply{Refusal: "locked"}

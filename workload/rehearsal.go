@@ -35,9 +35,20 @@ func (c *cluster) addRehearsal(first *world.Rehearsal) {
 	c.parts.Plan.SetLengths(kernel.MaxTime.Sub(0)/4, c.parts.Plan.End) // the client ends the run
 	c.addClient("client", func(me *caller) {
 		r := &rehearsal{caller: me, first: first, random: rand.New(rand.NewPCG(1, 1))}
+		c.simulator(r.watchForHang)
 		r.report(r.run(phase))
 		c.simulator(c.parts.Sim.Stop)
 	})
+}
+
+// watchForHang ends the run if a function ignores its timeout.
+func (r *rehearsal) watchForHang() {
+	if !r.isHung(r.times.patience + r.times.timeout) {
+		r.parts.Sim.After(time.Minute, r.watchForHang)
+		return
+	}
+	r.first.Mistake = fmt.Errorf("workload: in the first run, which has no faults, %w", r.describeHang())
+	r.parts.Sim.Stop()
 }
 
 // run returns what is wrong with the test. phase is the time with faults that the test has chosen.
@@ -53,6 +64,7 @@ func (r *rehearsal) run(phase time.Duration) error {
 	if err := r.learnHabits(); err != nil {
 		return err
 	}
+	r.lessons.isComplete = true
 	if err := r.tryState(); err != nil {
 		return err
 	}

@@ -165,6 +165,14 @@ func (r *row) served() (visits []*visit) {
 	return visits
 }
 
+// silent returns the servers that have not responded, among some servers.
+func (r *row) silent(servers []string) []string {
+	return slices.DeleteFunc(slices.Clone(servers), func(node string) bool {
+		last := r.visits[node].last
+		return last.err == nil || last.isAnswered
+	})
+}
+
 // compare returns an error if the servers that have shown the part differ.
 func (r *row) compare() error {
 	states := map[string]any{}

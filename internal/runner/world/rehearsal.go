@@ -20,6 +20,8 @@ type Rehearsal struct {
 	Lessons any
 	// Mistake says what is wrong with the test. It stops the test.
 	Mistake error
+	// HasLeftTheTest says that the clients have caused a fault that the test may not allow. A check that fails afterward does not count.
+	HasLeftTheTest bool
 
 	isDone  bool
 	failure *kernel.Failure // of a check of the test; may be nil
@@ -79,10 +81,22 @@ func (r Recipe) rehearse(outline string, deadline time.Time) (broken *Result) {
 			return x
 		}
 		if r.wantedOutline == "" || x.World.outline == outline {
+			x.World.rehearsal.end(x.Failure)
 			r.Rehearsals[outline] = x.World.rehearsal
-			x.World.rehearsal.isDone, x.World.rehearsal.failure = true, x.Failure
 			return nil
 		}
+	}
+}
+
+// end takes the failure of the run, which may be nil. Clients that are still waiting have only a suspicion. It holds if the run has
+// reached the limit of events, but any other failure explains more.
+func (r *Rehearsal) end(f *kernel.Failure) {
+	r.isDone = true
+	if f == nil || r.HasLeftTheTest {
+		return
+	}
+	if r.failure = f; f.Kind != failure.KindLimit {
+		r.Mistake = nil
 	}
 }
 
