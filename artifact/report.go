@@ -23,7 +23,7 @@ type Report struct {
 	Guided    *Run      `json:"guided,omitzero"`       // a guided run's full name, which begins with the seed; otherwise nil
 	Variant   string    `json:"variant,omitempty"`     // empty for the run that the seed leads to; [ShrunkVariant], or the name of a replayed schedule
 	Story     []string  `json:"story,omitempty"`       // Steps as lines of text
-	Steps     []Step    `json:"steps,omitempty"`       // what happened; earlier releases wrote only Story
+	Steps     []Step    `json:"steps,omitempty"`       // what happened; a report may have only Story
 	Failure   *Failure  `json:"failure,omitzero"`      // why it failed; nil when it passed
 	Shrunk    *Shrunk   `json:"shrunk,omitzero"`       // the smaller run with the same failure; nil if there is none
 	Replay    Replay    `json:"replay,omitzero"`       // how to see it again

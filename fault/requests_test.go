@@ -82,7 +82,7 @@ func TestTriggerAfterReceivingASegment(t *testing.T) {
 		"*":        Fired,
 		"data":     Fired,
 		NewRequest: Fired,
-		"":         "", // as in the schedules of earlier releases
+		"":         "",
 	} {
 		when := Trigger{Op: opReceive, After: true, Message: message, Node: "n2"}
 		if _, in := streamScript(t, Fault{Kind: Kill, When: when}); in.Faults()[0].Outcome != want {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/runner/driver"
 	"github.com/hmdsefi/faultline/internal/runner/pins"
 )
 
@@ -101,6 +102,21 @@ func TestOlderPin(t *testing.T) {
 	for _, name := range []string{artifact.ScheduleFile, artifact.MinimalFile} {
 		if renewed, err := pins.LoadSchedule(filepath.Join(o.dir(t), name)); err != nil || renewed.IsOlder() {
 			t.Errorf("%s of an older pin's failure is older too, or is unreadable: %v", name, err)
+		}
+	}
+}
+
+// A test that faultline repro has written is a pin too.
+func TestOlderScheduleInSource(t *testing.T) {
+	for revision, isOlder := range map[int]bool{fault.Revision: false, fault.Revision - 1: true} {
+		s := fault.Schedule{Seed: 7, Duration: time.Second, Revision: revision}
+		file := filepath.Join(t.TempDir(), driver.ReproFile)
+		if err := os.WriteFile(file, s.Encode(), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		o := runScenario(t, "pass", "FAULTLINE_SCHEDULE="+file)
+		if o.failed || strings.Contains(o.text, "recorded by an older version") != isOlder {
+			t.Errorf("a schedule of revision %d gives\n%s", revision, o.text)
 		}
 	}
 }

@@ -20,7 +20,11 @@ func (s *Sweep) passReplay(t *testing.T, a *attempt) {
 	recorded := s.replayedFailure(a.job)
 	if recorded == nil {
 		s.pass(t, a.job, a.run)
-		if s.Env.Run != nil || a.job.expect != nil && filepath.Base(a.job.source) != ReproFile {
+		switch isInSource := filepath.Base(a.job.source) == ReproFile; {
+		case isInSource && a.job.replay.IsOlder():
+			s.say(t, "the schedule passes, but "+isOlder+", so it may miss its bug. "+
+				"To record it again, revert the fix, run the original test, and run faultline repro on its artifact")
+		case s.Env.Run != nil || a.job.expect != nil && !isInSource:
 			s.sayNoProof(t)
 		}
 		return
