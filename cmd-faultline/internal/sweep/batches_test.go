@@ -35,6 +35,9 @@ func TestEachBatchBelongsToOnePart(t *testing.T) {
 
 // Two workers share the failovers of a test, and one of them is killed within a batch.
 func TestWorkersSearchFailovers(t *testing.T) {
+	if os.Getenv("END_TO_END") == "" {
+		t.Skip("builds the tests of another module; END_TO_END=1 runs it")
+	}
 	const standby = "github.com/hmdsefi/faultline/faultline/internal/deploytest/testdata/standby"
 	binaries, err := Build(t.Context(), []string{standby}, nil, t.TempDir())
 	if err != nil {
