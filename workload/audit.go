@@ -16,7 +16,7 @@ type audit struct {
 	deadline time.Duration
 	undos    []operation // that have not succeeded yet
 	isDone   bool
-	verdict  verdict
+	verdict  verdict // so far
 
 	hasDiffered    bool          // the servers have returned different values, or have lacked a write
 	settledAt      time.Duration // when they have last been read
@@ -32,7 +32,7 @@ func (c *cluster) addAudit() {
 		c.simulator(func() { a.caller = me })
 		a.run()
 	})
-	c.parts.IsBusy = a.isAtWork
+	c.parts.IsBusy, c.parts.Unsettled = a.isAtWork, func() error { return a.verdict.err }
 	caughtUp := c.world.Reachable("a server has to catch up")
 	for _, name := range c.checks() {
 		c.parts.Checks.FinalAtAnyLength(name, func() error {
@@ -104,7 +104,10 @@ func (a *audit) settle() (found verdict) {
 			a.undoLateChanges()
 		}
 		var ahead outlook
-		a.simulator(func() { found, ahead = a.judge(s.readings(), unsettled) })
+		a.simulator(func() {
+			found, ahead = a.judge(s.readings(), unsettled)
+			a.verdict = found
+		})
 		if unsettled.err == nil && ahead != decided { // a confirmed write may still show
 			a.hasDiffered = true
 			for _, r := range s.rows {

@@ -67,6 +67,6 @@ func (c *cluster) describeStall(since time.Duration) error {
 	if len(tries) < len(c.names) {
 		return nil
 	}
-	return fmt.Errorf("no write has succeeded since %v\n%s\nthe test promises Progress, which a system with shards or without failover does not have",
+	return fmt.Errorf("no write has succeeded since %v\n%s\nthe test promises Progress, which a system with shards or with one fixed leader does not have",
 		since.Round(time.Millisecond), strings.Join(tries, "\n"))
 }

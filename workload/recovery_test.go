@@ -365,3 +365,14 @@ func TestProgressFailsWhenItsBoundEnds(t *testing.T) {
 		t.Errorf("the run fails %v after the end of its bound: %v", late, out.Failure.Message)
 	}
 }
+
+func TestLimitOfEventsSaysWhatHasNotRecovered(t *testing.T) {
+	out, err := faultline.Once(faultline.Options{MaxEvents: 20_000}, 1, func(w *faultline.World) {
+		workload.Add(w, eventual, newStore(w, design{gossips: true, pushesOnce: true}).counter())
+		w.Faults(nil)
+		w.Script(killOf("n3"))
+	})
+	if err != nil || out.Failure == nil || out.Failure.Kind != faultline.KindLimit || !strings.Contains(out.Failure.Message, "return different values") {
+		t.Errorf("the run ends with %v, %v", out.Failure, err)
+	}
+}

@@ -174,6 +174,10 @@ func (e *execution) tooManyEvents(at kernel.Time) kernel.Failure {
 	most, test := e.recipe.Options.MaxEvents, e.Programs.Test
 	message := fmt.Sprintf("the run needed more than %d events for %v of its %v; "+
 		"look for messages or timers that multiply, or raise Options.MaxEvents", most, at, e.Plan.End)
+	if e.Unsettled != nil && e.Unsettled() != nil {
+		message = fmt.Sprintf("the run needed more than %d events while it waited for the system to recover; "+
+			"raise Options.MaxEvents to wait longer\n%v", most, e.Unsettled())
+	}
 	if e.census != nil {
 		message += e.census.describe(e.Programs.Runtime, most)
 	}

@@ -81,6 +81,8 @@ type World struct {
 
 	// IsBusy keeps the run going beyond its end, while a check is at work. It may be nil.
 	IsBusy func() bool
+	// Unsettled returns what that check still finds wrong, or nil. It may be nil.
+	Unsettled func() error
 	// Budget replaces the default budget of the test, unless it is 0.
 	Budget time.Duration
 
