@@ -238,7 +238,7 @@ func (a *audit) writeAgain() verdict {
 		case errors.As(err, new(lockViolation)):
 			return disorder(err)
 		case err != nil:
-			return a.late(checkResponds, "no server confirms a write", err)
+			return a.unwritable(err)
 		}
 	}
 	return verdict{}
@@ -247,13 +247,25 @@ func (a *audit) writeAgain() verdict {
 // insist makes new writes until some server confirms one. At the deadline it returns the last failure.
 func (a *audit) insist(write func(id string) operation) (err error) {
 	a.repeat(func() bool {
-		err = nil
-		if got := a.callAny(0, write(a.nextID())); got.err != nil {
-			err = errors.New(got.String())
-		}
+		err = a.tryWrite(write(a.nextID()))
 		return err == nil
 	})
 	return err
+}
+
+// tryWrite calls the servers in turn until one of them confirms a write.
+func (a *audit) tryWrite(op operation) (err error) {
+	var found verdict
+	if got := a.callAny(0, op); got.err != nil {
+		err = errors.New(got.String())
+		found = a.unwritable(err)
+	}
+	a.simulator(func() { a.verdict = found })
+	return err
+}
+
+func (a *audit) unwritable(err error) verdict {
+	return a.late(checkResponds, "no server confirms a write", err)
 }
 
 // whyUnfinished says why the audit has not ended.

@@ -188,10 +188,7 @@ func (l *lock) parts() []part {
 // finish releases the lock for every owner that may hold it, and acquires it. It waits for the end of a lease that is kept.
 func (l *lock) finish(a *audit) (err error) {
 	acquire := func() bool {
-		got := a.callAny(0, l.acquire(a.nextID()))
-		if err = nil; got.err != nil {
-			err = errors.New(got.String())
-		}
+		err = a.tryWrite(l.acquire(a.nextID()))
 		return err == nil
 	}
 	if l.Lease == 0 || !l.contest(a, acquire) {

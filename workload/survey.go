@@ -113,19 +113,26 @@ func (s *survey) addDigest() {
 	s.add(digest)
 }
 
-// ask visits the servers that have not shown a part yet. It reports whether any of them now has. isBusy may be nil. It
-// selects the failures that get some more tries at once.
+// ask visits the servers that have not shown a part yet. It reports whether any of them now has. A server that lets a call time out
+// is not asked again in this round. isBusy may be nil. It selects the failures that get some more tries at once.
 func (s *survey) ask(servers []string, isBusy func(result) bool) (hasGained bool) {
+	timeouts := map[string]*visit{}
 	for _, r := range s.rows {
 		for _, node := range servers {
 			if old := r.visits[node]; r.isSettled || old != nil && old.err == nil {
 				continue
 			}
-			s.retry(func() bool {
-				v := s.visit(r.part, node)
-				r.visits[node], hasGained = v, hasGained || v.err == nil
-				return v.last.err == nil || isBusy == nil || !isBusy(v.last)
-			})
+			v := timeouts[node]
+			if v == nil {
+				s.retry(func() bool {
+					v = s.visit(r.part, node)
+					return v.last.err == nil || isBusy == nil || !isBusy(v.last)
+				})
+			}
+			if v.err != nil && v.last.Return.Time-v.last.Invoke.Time >= s.timeout {
+				timeouts[node] = v
+			}
+			r.visits[node], hasGained = v, hasGained || v.err == nil
 		}
 	}
 	return hasGained
