@@ -33,6 +33,7 @@ type SweepFailures struct {
 	Test     string   // full name
 	Met      []string // the signatures of the entries that have covered a failure
 	New      []string // the signatures of the class OfRun that --accept must add
+	Replaced []string // the signatures of the entries that are too broad for those failures, and that have covered none
 	Complete bool     // no other failure has ended the sweep
 	Warnings []string // that the user should see even if the test passes
 	Covered  string   `json:",omitempty"` // what a scenario that passes has tried

@@ -59,6 +59,8 @@ func (r *Result) updateAccepted(request *Request, module, dir string, runs []*pa
 		current := request.currentForm(e, runs)
 		if len(request.Findings) > 0 { // all other entries stay as they are
 			current = []accepted.Entry{e}
+		} else if isReplaced(e, runs) {
+			continue
 		} else if len(current) == 0 || packageIsGone(e.Package, module, dir) {
 			r.Stale = append(r.Stale, e)
 			continue
@@ -84,6 +86,14 @@ func (r *Result) updateAccepted(request *Request, module, dir string, runs []*pa
 	file.Entries = entries
 	r.Written = append(r.Written, filepath.Join(dir, accepted.FileName))
 	return accepted.Write(dir, file)
+}
+
+// isReplaced reports whether --accept adds exact entries in place of an entry that is too broad.
+func isReplaced(e accepted.Entry, runs []*packageRun) bool {
+	replaces := func(s *protocol.SweepFailures) bool { return slices.Contains(s.Replaced, e.Signature) }
+	return slices.ContainsFunc(runs, func(p *packageRun) bool {
+		return p.ImportPath == e.Package && slices.ContainsFunc(p.sweepsOf(e), replaces)
+	})
 }
 
 // lockAccepted waits until no other command updates the file of the module in dir.

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -128,5 +129,32 @@ func TestCommandsAcceptAtTheSameTime(t *testing.T) {
 	commands.Wait()
 	if text := acceptedText(t, dir); strings.Count(text, "TestA") != len(names) {
 		t.Errorf("entries are lost:\n%s", text)
+	}
+}
+
+// Another budget keeps the entries that it has not met, but not an entry that is too broad.
+func TestAcceptRewritesABroadEntry(t *testing.T) {
+	const other, broad = `TestA | trigger: kill | outage "b"`, `TestA | trigger: kill | outage "a"`
+	const exact = broad + ` | error "none"`
+	entry := func(signature string) accepted.Entry {
+		return accepted.Entry{Package: "m", Test: "TestA", Class: finding.OfRun, Signature: signature}
+	}
+	dir := t.TempDir()
+	if err := accepted.Write(dir, accepted.File{Entries: []accepted.Entry{entry(broad), entry(other)}}); err != nil {
+		t.Fatal(err)
+	}
+	p := &packageRun{
+		listing: &protocol.Listing{All: []string{"TestA"}},
+		sweeps:  []*protocol.SweepFailures{{Test: "TestA", New: []string{exact}, Replaced: []string{broad}, Complete: true}},
+	}
+	p.ImportPath, p.Module.Dir = "m", dir
+	var result Result
+	request := &Request{Accept: true, Settings: []string{"FAULTLINE_BUDGET=1s"}}
+	if err := result.updateAccepted(request, "m", dir, []*packageRun{p}); err != nil {
+		t.Fatal(err)
+	}
+	file, err := accepted.Read(dir)
+	if want := []accepted.Entry{entry(exact), entry(other)}; err != nil || !slices.Equal(file.Entries, want) || len(result.Stale) > 0 {
+		t.Errorf("the entries are %v, and %v are stale (%v); want %v", file.Entries, result.Stale, err, want)
 	}
 }

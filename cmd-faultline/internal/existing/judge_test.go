@@ -92,7 +92,7 @@ func TestWhatAcceptWrites(t *testing.T) {
 		return protocol.Outcome{Accepted: []protocol.Excused{{Finding: leak, By: []finding.Excuse{e[0].Excuse()}}}}
 	}
 	own, renamed := entry("TestA", finding.Leak), entry("TestOld", finding.Leak)
-	forAll, formerClass := entry(accepted.AllTests, finding.Leak), entry("TestA", finding.Deadlock)
+	forAll, otherClass := entry(accepted.AllTests, finding.Leak), entry("TestA", finding.Deadlock)
 	indistinct := leak
 	indistinct.Indistinct = "nothing says which check has failed"
 
@@ -106,7 +106,7 @@ func TestWhatAcceptWrites(t *testing.T) {
 		"a known failure":        {own, metBy(own), own},
 		"a fixed failure":        {own, protocol.Outcome{Status: protocol.Passed}, nil},
 		"a renamed test":         {renamed, metBy(renamed), own},
-		"a corrected class":      {formerClass, metBy(formerClass), own},
+		"a corrected class":      {otherClass, protocol.Outcome{Findings: []finding.Finding{leak}}, own},
 		"an entry for all tests": {forAll, metBy(forAll), forAll},
 	} {
 		if _, got := judged(t, "--accept", c.outcome, c.before...); !slices.Equal(got, c.want) {

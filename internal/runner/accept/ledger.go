@@ -75,6 +75,16 @@ func (a *Ledger) Met() (signatures []string) {
 	return signatures
 }
 
+// Replaced returns the signatures of the entries that --accept must remove, because new entries take their place.
+func (a *Ledger) Replaced() (signatures []string) {
+	for _, e := range a.entries {
+		if a.accepting && e.isTooBroad && !e.isMet {
+			signatures = append(signatures, e.signature)
+		}
+	}
+	return signatures
+}
+
 // TooBroad names each entry that has not covered a failure because it says too little, and says how to rewrite it.
 // It returns "" if there is none.
 func (a *Ledger) TooBroad() string {

@@ -100,6 +100,7 @@ func (s *Sweep) finish(t *testing.T, a *attempt) {
 	s.compareVersions(j, x)
 	if x.SetupErr != nil {
 		if errors.Is(x.SetupErr, simgo.ErrNotLinked) {
+			s.NeedsCommands = true
 			protocol.AskForCommands(s.Test.Name)
 		}
 		s.skipStalePin(t, j, r, x.SetupErr)

@@ -28,8 +28,11 @@ import (
 type Sweep struct {
 	*State
 	Explainer *postmortem.Explainer
-	runner    *runner
-	findings  *findings
+	// NeedsCommands says that the setup has failed, because the binary lacks the test's commands.
+	NeedsCommands bool
+
+	runner   *runner
+	findings *findings
 
 	jobs      jobs
 	onlyFinds bool // it looks for one failure, and reports no other

@@ -64,9 +64,13 @@ func longerBudget(used time.Duration) string {
 func (k *Kind) reportAccepted() {
 	s := k.Sweep
 	s.T.Helper()
+	if s.NeedsCommands { // faultline test runs it again, and only that sweep counts
+		return
+	}
 	told := &protocol.SweepFailures{
 		Test:     s.Test.Name,
 		Met:      k.accepted.Met(),
+		Replaced: k.accepted.Replaced(),
 		Complete: !s.T.Failed(),
 		Warnings: s.Summary.Alarms(),
 		Covered:  s.Summary.Pass(),

@@ -40,13 +40,15 @@ func (f *inquiry) coverByCause(try variant.Try, ledger *accept.Ledger) (behind [
 	if !f.diagnose(try) || isWritten(f.Result.Failure) {
 		return nil, false
 	}
-	if !ledger.Covers(f.Cause) && !ledger.Add(*f.diagnosis(), f.Result.Failure) {
+	if !ledger.Covers(f.Cause) {
 		ledger.NoteTooBroad(f.Cause)
 		if key := failure.KeyOf(f.Result.Failure); key.Breach != nil {
 			ledger.NoteWithoutCause(key)
 		}
-		again := f.excusing(ledger.Fields(f.Cause))
-		return again, again != nil
+		if !ledger.Add(*f.diagnosis(), f.Result.Failure) {
+			again := f.excusing(ledger.Fields(f.Cause))
+			return again, again != nil
+		}
 	}
 	switch {
 	case f.Cause.Trigger <= finding.Race && f.Cause.Outage == "":
