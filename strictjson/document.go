@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"reflect"
+	"strings"
 )
 
 // Document is JSON text that is decoded strictly. Errors name File, the line
@@ -54,5 +55,14 @@ func (d Document) errorf(offset int64, path, msg string, args ...any) error {
 	if path != "" {
 		path = "field " + path + ": "
 	}
-	return fmt.Errorf("%s:%d: %s%s", d.File, line, path, fmt.Sprintf(msg, args...))
+	return fmt.Errorf("%s:%d: %s%s", d.File, line, path, abridged(fmt.Sprintf(msg, args...)))
+}
+
+// abridged cuts the middle out of a message that quotes a long value. The end says what to do.
+func abridged(message string) string {
+	const beginning, end = 200, 1000
+	if len(message) <= 2*(beginning+end) {
+		return message
+	}
+	return strings.ToValidUTF8(message[:beginning]+"…"+message[len(message)-end:], "")
 }

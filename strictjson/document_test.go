@@ -128,3 +128,11 @@ func FuzzDecode(f *testing.F) {
 		}
 	})
 }
+
+func TestErrorDoesNotQuoteALongValueWhole(t *testing.T) {
+	d := Document{File: "f", Line: 1, Data: []byte(`{"name": "a"}`)}
+	got := d.Errorf("name", "%q is unknown; use a", strings.Repeat("é", 1<<20)).Error()
+	if len(got) > 2000 || !strings.HasPrefix(got, `f:1: field name: "éé`) || !strings.HasSuffix(got, `é" is unknown; use a`) {
+		t.Errorf("the error has %d bytes: %.2000s", len(got), got)
+	}
+}

@@ -97,7 +97,7 @@ func (a *Ledger) TooBroad() string {
 	if lines == "" {
 		return ""
 	}
-	return "these entries are too broad, so they hide nothing; run faultline test --accept to rewrite them, and review the result" + lines
+	return "these entries are too broad to cover what has failed; run faultline test --accept to rewrite them, and review the result" + lines
 }
 
 // New returns the signatures that --accept must add. It also returns a headline for each signature that names a cause.
