@@ -68,7 +68,7 @@ func (r *rehearsal) learnHabits() error {
 	s := r.newSurvey(r.objects...)
 	var turnedAway []*visit
 	for gainedAt := r.now(); ; r.client.Sleep(max(time.Second, (r.now()-gainedAt)/2)) {
-		if s.ask(r.names, nil) {
+		if s.ask(r.names, neverBusy) {
 			gainedAt = r.now()
 		}
 		turnedAway = s.failures()

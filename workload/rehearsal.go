@@ -263,7 +263,7 @@ func (r *rehearsal) tryState() error {
 	}
 	digest := s.rows[0]
 	return r.await(func(waited time.Duration) error {
-		s.ask(r.names, nil)
+		s.ask(r.names, neverBusy)
 		for _, node := range r.names {
 			if v := digest.visits[node]; v.err != nil {
 				return fmt.Errorf("Options.State fails %v after the last write: %w", waited, v.failure())

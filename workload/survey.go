@@ -113,30 +113,32 @@ func (s *survey) addDigest() {
 	s.add(digest)
 }
 
-// ask visits the servers that have not shown a part yet. It reports whether any of them now has. A server that lets a call time out
-// is not asked again in this round. isBusy may be nil. It selects the failures that get some more tries at once.
+// ask visits the servers that have not shown a part yet. It reports whether any of them now has. isBusy selects the failures that
+// get some more tries at once. A server that stays busy, or lets a call time out, is not asked again in this round.
 func (s *survey) ask(servers []string, isBusy func(result) bool) (hasGained bool) {
-	timeouts := map[string]*visit{}
+	hopeless := map[string]*visit{}
 	for _, r := range s.rows {
 		for _, node := range servers {
 			if old := r.visits[node]; r.isSettled || old != nil && old.err == nil {
 				continue
 			}
-			v := timeouts[node]
+			v := hopeless[node]
 			if v == nil {
 				s.retry(func() bool {
 					v = s.visit(r.part, node)
-					return v.last.err == nil || isBusy == nil || !isBusy(v.last)
+					return v.last.err == nil || !isBusy(v.last)
 				})
 			}
-			if v.err != nil && v.last.Return.Time-v.last.Invoke.Time >= s.timeout {
-				timeouts[node] = v
+			if last := v.last; last.err != nil && (isBusy(last) || last.Return.Time-last.Invoke.Time >= s.timeout) {
+				hopeless[node] = v
 			}
 			r.visits[node], hasGained = v, hasGained || v.err == nil
 		}
 	}
 	return hasGained
 }
+
+func neverBusy(result) bool { return false }
 
 func (c *caller) visit(p part, node string) *visit {
 	v := &visit{client: c, node: node}
