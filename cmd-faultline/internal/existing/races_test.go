@@ -7,7 +7,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/protocol"
 )
 
@@ -107,5 +109,20 @@ func TestPinsSurviveAnEdit(t *testing.T) {
 	t.Setenv("FAULTLINE_SHRINK", "off") // which also turns off the search near a pin
 	if _, out := run(t, dir, "--seeds=1"); strings.Count(out, "/pin=race (") != races {
 		t.Errorf("not all %d pins fail:\n%s", races, out)
+	}
+}
+
+// The command hides the log of a test that passes, so an older pin must give a warning.
+func TestOlderPinGivesAWarning(t *testing.T) {
+	dir := quickModule(t, "timing")
+	pin := fault.Schedule{Duration: time.Hour, Revision: fault.Revision - 1, Expect: &fault.Expect{Kind: "user", Check: "TestFixed"}}
+	writeFiles(t, dir, map[string]string{
+		"fixed/fixed_test.go":                        "package fixed\n\nimport \"testing\"\n\nfunc TestFixed(*testing.T) {}\n",
+		"fixed/testdata/faultline/TestFixed/it.json": string(pin.Encode()),
+	})
+	result, out := run(t, dir, "./fixed")
+	isAboutAge := func(warning string) bool { return strings.Contains(warning, "recorded by an older version") }
+	if result.Failed || len(result.Outcomes) != 1 || !slices.ContainsFunc(result.Outcomes[0].Warnings, isAboutAge) {
+		t.Errorf("the outcomes are %+v:\n%s", result.Outcomes, out)
 	}
 }

@@ -22,7 +22,7 @@ func (s *Sweep) passReplay(t *testing.T, a *attempt) {
 		s.pass(t, a.job, a.run)
 		switch isInSource := filepath.Base(a.job.source) == ReproFile; {
 		case isInSource && a.job.replay.IsOlder():
-			s.say(t, "the schedule passes, but "+isOlder+", so it may miss its bug. "+
+			s.warnOfAge(t, "the schedule passes, but "+isOlder+", so it may miss its bug. "+
 				"To record it again, revert the fix, run the original test, and run faultline repro on its artifact")
 		case s.Env.Run != nil || a.job.expect != nil && !isInSource:
 			s.sayNoProof(t)

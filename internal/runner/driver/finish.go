@@ -163,7 +163,7 @@ func (s *Sweep) reportRun(t *testing.T, a *attempt) {
 	case j.pinned && j.replay != nil:
 		s.pinned(t, j, r, x)
 	case j.replay == nil && len(j.run.Branches) > 0 && s.replayedFailure(j) == nil:
-		s.say(t, "this run passes, but its name is from an older version of faultline, and means other faults today; replay or pin the schedule.json of its artifact")
+		s.warnOfAge(t, "this run passes, but its name is from an older version of faultline, and means other faults today; replay or pin the schedule.json of its artifact")
 		s.pass(t, j, x)
 	case !s.Env.OwnSeeds():
 		s.passReplay(t, a)

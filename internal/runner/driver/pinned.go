@@ -11,6 +11,7 @@ import (
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/actions"
+	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/choice"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/pins"
@@ -43,7 +44,7 @@ func (s *Sweep) pinned(t *testing.T, j job, r run.Config, x *run.Result) {
 	}
 	switch {
 	case r.Replay.IsOlder():
-		s.say(t, olderPinPasses(j)+similar)
+		s.warnOfAge(t, olderPinPasses(j)+similar)
 	case moved != "":
 		t.Log("faultline: the pin passes, but " + moved + "; the code around it has changed. If the bug is not fixed, record a new pin" + similar)
 	}
@@ -52,6 +53,16 @@ func (s *Sweep) pinned(t *testing.T, j job, r run.Config, x *run.Result) {
 
 // isOlder is the drift of a schedule that an older simulator has recorded.
 const isOlder = "it was recorded by an older version of faultline"
+
+// warnOfAge tells the user that an older record has passed. faultline test shows only the warnings of a test that passes.
+func (s *Sweep) warnOfAge(t *testing.T, text string) {
+	t.Helper()
+	if protocol.SweepsReport() || protocol.CurrentSuite() != nil {
+		s.Summary.Warn(run.Remark{Text: text})
+		return
+	}
+	s.say(t, text)
+}
 
 // olderPinPasses says that the pass of an older pin proves little, and how to renew the pin.
 func olderPinPasses(j job) string {
