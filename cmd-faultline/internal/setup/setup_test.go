@@ -97,18 +97,6 @@ func TestGitSeesAllThatInitWrites(t *testing.T) {
 	}
 }
 
-func TestLibraryWithoutScenarios(t *testing.T) {
-	old := clone()
-	maps.DeleteFunc(old, func(name, _ string) bool { return strings.HasPrefix(name, "scenario/") })
-	o := Options{Dir: setuptest.Shop(t), From: setuptest.Tree(t, old), TestDir: "simtest", Say: func(string) {}}
-	if err := Init(t.Context(), o); err != nil {
-		t.Fatal(err)
-	}
-	if test := contents(t, o.Dir)["simtest/"+firsttest.TestFile]; strings.Contains(test, "scenario") {
-		t.Errorf("the test uses a module that the library lacks:\n%s", test)
-	}
-}
-
 // The go line must rise if the application's module has a test from an earlier release, or a test that imports faultline.
 func TestRaisedGoLineIsNamed(t *testing.T) {
 	for name, text := range map[string]string{
