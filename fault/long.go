@@ -55,14 +55,15 @@ func (r Rules) Outlasting(bound time.Duration) Rules {
 		Rule
 		like []Kind
 	}{
-		{Rule{Name: "long-cut", Kind: Isolate, Peers: among}, []Kind{Isolate, Partition}},
+		{Rule{Name: "long-cut", Kind: Isolate, Peers: among}, []Kind{Isolate, Partition, Flap, Ring, Bridge, Partial}},
 		{Rule{Name: "long-pause", Kind: Pause}, []Kind{Pause}},
-		{Rule{Name: "long-kill", Kind: Kill}, []Kind{Kill, PowerLoss}},
+		{Rule{Name: "long-kill", Kind: Kill}, []Kind{Kill, PowerLoss, CrashLoop, CrashRecovery, Outage}},
+		{Rule{Name: "long-kill", Kind: Terminate}, []Kind{Terminate}}, // a server may rely on its last moments
 		{Rule{Name: "long-one-way", Kind: OneWay, Peers: among}, []Kind{OneWay}},
 		{Rule{Name: "long-deaf", Kind: Clog, Peers: among, Profiles: []string{"in"}}, []Kind{OneWay, Clog}},
 	} {
 		i := slices.IndexFunc(r, func(short Rule) bool { return slices.Contains(form.like, short.Kind) && short.takesOutAnyServer() })
-		if i >= 0 && !slices.ContainsFunc(r, func(other Rule) bool { return other.Name == form.Name }) {
+		if i >= 0 && !slices.ContainsFunc(rules, func(other Rule) bool { return other.Name == form.Name }) {
 			form.Target, form.Weight, form.For, form.long = r[i].oneTarget(), longWeight, longLasts(), true
 			rules = append(rules, form.Rule)
 		}

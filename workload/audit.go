@@ -161,21 +161,26 @@ func (a *audit) late(check, problem string, err error) verdict {
 	return verdict{check, fmt.Errorf("%s %v after the faults, so %s\n%w", problem, waited, noLevel, err)}
 }
 
-// readServers makes one round of the survey. The verdict says if a server has not recovered, or else if the servers differ.
-func (a *audit) readServers(s *survey) (unsettled verdict) {
+// readServers undoes the changes of the membership, and then makes one round of the survey.
+func (a *audit) readServers(s *survey) verdict {
 	mustServe := a.mustServe()
 	for ; len(a.undos) > 0 && mustServe; a.undos = a.undos[1:] {
 		if got := a.callAny(0, a.undos[0]); got.err != nil {
 			return a.late(checkResponds, "a membership change cannot be undone", errors.New(got.String()))
 		}
 	}
+	return a.askAll(s, mustServe)
+}
+
+// askAll makes one round of a survey. The verdict says if a server has not recovered, or else if the servers differ.
+func (a *audit) askAll(s *survey, mustServe bool) (unsettled verdict) {
 	survivors := a.survivors()
-	s.ask(survivors, func(r result) bool { return r.isAnswered && !a.isUsual(r) && a.now() < a.deadline }) // as for a rate limit
+	s.ask(survivors, func(r result) bool { return r.isAnswered && !a.isUsual(s.manners, r) }) // as for a rate limit
 	for _, r := range s.rows {
 		if r.isSettled {
 			continue
 		}
-		found := a.checkRecovery(r, survivors, mustServe)
+		found := a.checkRecovery(s, r, survivors, mustServe)
 		if found.err == nil {
 			found = a.checkAgreement(r)
 		}
@@ -187,10 +192,10 @@ func (a *audit) readServers(s *survey) (unsettled verdict) {
 	return unsettled
 }
 
-// checkRecovery demands that some server shows a part, and that each other server turns the read away as a healthy server does.
-func (a *audit) checkRecovery(r *row, survivors []string, mustServe bool) verdict {
+// checkRecovery demands that some server shows a part, and that each other server turns the call away as a healthy server does.
+func (a *audit) checkRecovery(s *survey, r *row, survivors []string, mustServe bool) verdict {
 	var standbys []string
-	a.simulator(func() { standbys = a.mayBeSilent(r.silent(survivors)) })
+	a.simulator(func() { standbys = a.mayBeSilent(s.manners, r.silent(survivors)) })
 	var failures, unusual []error
 	for _, node := range survivors {
 		v := r.visits[node]
@@ -198,18 +203,17 @@ func (a *audit) checkRecovery(r *row, survivors []string, mustServe bool) verdic
 			continue
 		}
 		failures = append(failures, v.failure())
-		isUsual := slices.Contains(standbys, node) || v.last.isAnswered && a.isUsual(v.last)
-		isAstray := v.last.redirect != "" && !r.leadsToService(v)
-		if r.isDigest || v.hasBegun || isAstray || !isUsual {
+		isUsual := slices.Contains(standbys, node) || v.last.isAnswered && a.isUsual(s.manners, v.last)
+		if r.isDigest || v.hasBegun || r.isAstray(v) || !isUsual {
 			unusual = append(unusual, v.failure())
 		}
 	}
 	switch {
 	case len(r.served()) == 0 && !mustServe:
 	case len(r.served()) == 0:
-		return a.late(checkResponds, "no server responds to reads", errors.Join(failures...))
+		return a.late(checkResponds, "no server responds to "+s.calls, errors.Join(failures...))
 	case len(unusual) > 0:
-		return a.late(checkResponds, "a server does not respond to reads", errors.Join(unusual...))
+		return a.late(checkResponds, "a server does not respond to "+s.calls, errors.Join(unusual...))
 	}
 	return verdict{}
 }
@@ -231,8 +235,9 @@ func (a *audit) checkAgreement(r *row) verdict {
 	return a.late(checkConverges, "the servers return different values", err)
 }
 
-// writeAgain demands that each object can still be changed. It comes last, because a write can repair a replica.
-func (a *audit) writeAgain() verdict {
+// writeAgain demands that each object can still be changed, and that each server treats writes as a healthy server does.
+// It comes last, because a write can repair a replica.
+func (a *audit) writeAgain() (found verdict) {
 	for _, o := range a.objects {
 		switch err := o.finish(a); {
 		case errors.As(err, new(lockViolation)):
@@ -241,7 +246,14 @@ func (a *audit) writeAgain() verdict {
 			return a.unwritable(err)
 		}
 	}
-	return verdict{}
+	s := a.newWriteSurvey()
+	a.deadline = a.now() + a.bound()
+	a.repeat(func() bool {
+		found = a.askAll(s, true)
+		a.simulator(func() { a.verdict = found })
+		return found.err == nil
+	})
+	return found
 }
 
 // insist makes new writes until some server confirms one. At the deadline it returns the last failure.

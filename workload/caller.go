@@ -129,6 +129,7 @@ func (c *cluster) learn(op operation, r result) {
 		op.object.learn(r.Operation)
 		c.noteStanding(op, r)
 		c.noteHabit(op, r)
+		c.noteIdleError(r)
 	}
 	if op.function.changesMembers && r.Status == history.Unknown {
 		c.members.isUnsure = true

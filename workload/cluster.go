@@ -30,7 +30,14 @@ const defaultBudget = 2 * time.Minute
 //     the run goes on until the replicas have been compared.
 //   - The budget is two minutes, unless FAULTLINE_BUDGET or the number of seeds is set.
 func Add(w *faultline.World, opt Options, workloads ...Workload) {
-	c := &cluster{world: w, parts: world.PartsOf(w), opt: opt, standings: map[string]standing{}, calm: calmReads{usual: habits{}}}
+	c := &cluster{
+		world:      w,
+		parts:      world.PartsOf(w),
+		opt:        opt,
+		standings:  map[string]standing{},
+		idleErrors: map[*history.Operation]string{},
+		calm:       calmReads{usual: habits{}},
+	}
 	if err := c.configure(workloads); err != nil {
 		w.Sim().Misuse(fmt.Errorf("workload: %w", err))
 		return
@@ -75,15 +82,16 @@ type cluster struct {
 	admins  []Admin
 	clients int // how many have been added
 
-	traffic   *traffic
-	outages   *outages
-	records   []record            // of the operations on objects
-	running   int                 // calls that have not returned
-	confirmer string              // the server that has last confirmed a write; may be empty
-	freshest  *operation          // the read that shows the latest confirmed write; may be nil
-	standings map[string]standing // by the name of the server
-	calm      calmReads
-	members   membership
+	traffic    *traffic
+	outages    *outages
+	records    []record                      // of the operations on objects
+	running    int                           // calls that have not returned
+	confirmer  string                        // the server that has last confirmed a write; may be empty
+	freshest   *operation                    // the read that shows the latest confirmed write; may be nil
+	standings  map[string]standing           // by the name of the server
+	idleErrors map[*history.Operation]string // the kind of each, see [cluster.noteIdleError]
+	calm       calmReads
+	members    membership
 
 	isUndecided bool // a search for an order has reached its limit
 }

@@ -35,37 +35,59 @@ func (r *rehearsal) look(o object) (states []any) {
 	return states
 }
 
-// tryErrors writes at each server, and finds out whether its errors have an effect. A write comes right after the reads,
-// so that it meets a rate limit.
+// tryErrors writes at each server, and finds out whether its errors have an effect. The leader gets many writes, because it
+// may shed a small share of them.
 func (r *rehearsal) tryErrors(o object) error {
-	const triesAtLeader, effectDelay = 8, time.Second
-	if _, isLock := o.(*lock); isLock { // it has no anonymous write
+	const triesAtLeader = 100
+	if _, isLock := o.(*lock); isLock { // a release in vain has no effect anyway
 		return nil
 	}
-	for _, node := range slices.Concat(slices.Repeat([]string{r.accepting()}, triesAtLeader), r.names) {
-		before, isLeader := r.look(o), node == r.confirmer
-		op := r.nextWrite(o)
-		got := r.call(0, op, node)
-		if got.err != nil && r.lessons.conflicts[functionSays{casFunction.name, layout.Mask(got.err.Error())}] {
-			return fmt.Errorf("%s gets the response of a swap that has lost, so that response does not show a loss; write %s yourself:\n%s",
-				op.function.field, casFunction.field, r.describe(got))
+	for _, node := range r.names {
+		if _, err := r.tryError(o, node); err != nil {
+			return err
 		}
-		if got.Status != history.Unknown || !got.isIdle || isAccepted(got.err) {
-			continue
-		}
-		r.client.Sleep(effectDelay)
-		if before != nil && reflect.DeepEqual(before, r.look(o)) {
-			seen := r.lessons.harmless[kindOf(got.err)]
-			r.lessons.harmless[kindOf(got.err)] = harmlessError{max(seen.took, got.Return.Time-got.Invoke.Time), seen.isOfLeader || isLeader}
+	}
+	isSheddingLoad := false
+	for i := 0; i < triesAtLeader && !isSheddingLoad; i++ {
+		got := r.call(0, r.nextWrite(o), r.accepting())
+		isSheddingLoad = got.Status == history.Unknown && got.isIdle
+	}
+	for i := 0; i < 2*triesAtLeader && isSheddingLoad; i++ {
+		isKnown, err := r.tryError(o, r.accepting())
+		if isKnown || err != nil {
+			return err
 		}
 	}
 	return nil
 }
 
-// learnHabits notes how the servers turn reads away. It asks again for a while, because a server may be busy or may still be starting.
-func (r *rehearsal) learnHabits() error {
+// tryError makes one write, and reports whether it has ended with an idle error. The write comes right after some reads, so that it meets
+// a rate limit.
+func (r *rehearsal) tryError(o object, node string) (isIdle bool, err error) {
+	const effectDelay = 2 * time.Minute // a server may pass its requests on in batches
+	before, isLeader := r.look(o), node == r.confirmer
+	op := r.nextWrite(o)
+	got := r.call(0, op, node)
+	if got.err != nil && r.lessons.conflicts[functionSays{casFunction.name, layout.Mask(got.err.Error())}] {
+		return false, fmt.Errorf("%s gets the response of a swap that has lost, so that response does not show a loss; write %s yourself:\n%s",
+			op.function.field, casFunction.field, r.describe(got))
+	}
+	if got.Status != history.Unknown || !got.isIdle {
+		return false, nil
+	}
+	seen, isKnown := r.lessons.idleErrors[kindOf(got.err)]
+	if !isKnown || isLeader && !seen.isOfLeader {
+		r.client.Sleep(effectDelay)
+		seen.hasEffect = seen.hasEffect || isAccepted(got.err) || before == nil || !reflect.DeepEqual(before, r.look(o))
+	}
+	seen.took, seen.isOfLeader = max(seen.took, got.Return.Time-got.Invoke.Time), seen.isOfLeader || isLeader
+	r.lessons.idleErrors[kindOf(got.err)] = seen
+	return true, nil
+}
+
+// learnHabits notes how the servers turn the calls of a survey away. It asks again for a while, because a server may be busy or may still be starting.
+func (r *rehearsal) learnHabits(s *survey) error {
 	const forBusy, forSilent = 5 * time.Second, time.Minute
-	s := r.newSurvey(r.objects...)
 	var turnedAway []*visit
 	for gainedAt := r.now(); ; r.client.Sleep(max(time.Second, (r.now()-gainedAt)/2)) {
 		if s.ask(r.names, neverBusy) {
@@ -85,7 +107,12 @@ func (r *rehearsal) learnHabits() error {
 			return fmt.Errorf("a success cannot be read: %v\n%w\nif such a response is right, write that function yourself", v.last.Operation, response.why)
 		}
 		if v.last.isAnswered {
-			r.lessons.usual[habitOf(v.last)] = true
+			s.manners.usual[habitOf(v.last)] = true
+		}
+	}
+	for _, row := range s.rows {
+		for _, v := range row.served() {
+			r.lessons.slowest = max(r.lessons.slowest, v.last.Return.Time-v.last.Invoke.Time)
 		}
 	}
 	r.simulator(func() { r.noteSilences(s) })
@@ -93,7 +120,7 @@ func (r *rehearsal) learnHabits() error {
 }
 
 func (r *rehearsal) noteSilences(s *survey) {
-	seen := &r.lessons.silences
+	seen := &s.manners.silences
 	var running []string
 	for _, server := range r.servers {
 		if server.Alive() {

@@ -7,8 +7,14 @@ import (
 	"time"
 )
 
-// habits are the ways in which healthy servers turn a read away. A follower may redirect, and a shard may refuse the keys of other
-// shards. After the faults, each server must serve each read, or turn it away in one of these ways.
+// manners say how the servers of the first run have treated reads, or writes.
+type manners struct {
+	usual    habits
+	silences silences
+}
+
+// habits are the ways in which healthy servers turn a call away. A follower may redirect, and a shard may refuse the keys of other
+// shards. After the faults, each server must serve each call, or turn it away in one of these ways.
 type habits map[string]bool
 
 // habitOf returns how a response has turned a call away.
@@ -22,7 +28,7 @@ func habitOf(r result) string {
 	return "error"
 }
 
-// silences says which healthy servers do not respond to a read at all. A standby may listen only once it leads, and a server of
+// silences says which healthy servers do not respond at all. A standby may listen only once it leads, and a server of
 // another kind never does. Roles change, so only the numbers of such servers count.
 type silences struct {
 	silent, responding int
@@ -37,15 +43,18 @@ func (s silences) allows(servers int) int {
 	return max(s.silent, servers-len(s.stopped)-s.responding) // the setup may draw the number of servers
 }
 
-// mayBeSilent returns the servers that need not respond to a read, among those that have not.
-func (c *cluster) mayBeSilent(silent []string) (excused []string) {
+// mayBeSilent returns the servers that need not respond, among those that have not.
+func (c *cluster) mayBeSilent(m *manners, silent []string) (excused []string) {
 	const steadyFor = time.Minute // since its last exit; a server in a crash loop is no standby
-	allowed := c.lessons.silences.allows(len(c.servers))
+	allowed := m.silences.allows(len(c.servers))
+	if c.parts.Draws.UsesSeed() {
+		allowed = max(allowed, len(c.servers)-len(c.calm.answered))
+	}
 	for _, node := range silent {
 		server := c.parts.Sim.Node(node)
 		exitedAt, hasExited := c.outages.exits[server]
 		isSteady := server.Alive() && (!hasExited || exitedAt < max(c.quiet(), c.now()-steadyFor))
-		if slices.Contains(c.lessons.silences.stopped, node) {
+		if slices.Contains(m.silences.stopped, node) {
 			excused = append(excused, node)
 		} else if isSteady && allowed > 0 {
 			excused, allowed = append(excused, node), allowed-1
@@ -78,14 +87,14 @@ func (c *cluster) noteHabit(op operation, r result) {
 	}
 }
 
-// isUsual reports whether a healthy server may turn a read away with this response.
-func (c *cluster) isUsual(r result) bool {
+// isUsual reports whether a healthy server may turn a call away with this response.
+func (c *cluster) isUsual(m *manners, r result) bool {
 	habit := habitOf(r)
 	switch {
-	case c.lessons.usual[habit]:
+	case m.usual[habit]:
 		return true
 	case !c.parts.Draws.UsesSeed():
 		return false
 	}
-	return c.calm.usual[habit] || len(c.calm.answered) < len(c.names)
+	return m == &c.lessons.writes || c.calm.usual[habit] || len(c.calm.answered) < len(c.names)
 }

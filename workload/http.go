@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/hmdsefi/faultline/workload/internal/layout"
@@ -51,7 +50,7 @@ func (h HTTP) Keys(put, get string, optional ...string) Keys {
 	putRequest, getRequest := p.write(put, "key", "value"), p.read(get, "key")
 	k := Keys{
 		Put: func(c Call, key, value string) error { return putRequest.send(c, "key", key, "value", value).failure() },
-		Get: func(c Call, key string) (string, error) { return getRequest.readValue(c, key) },
+		Get: getRequest.readValue,
 	}
 	if len(optional) > 2 {
 		p.fail(fmt.Errorf("it has %d requests; pass put, get, delete and compare-and-swap at most", 2+len(optional)))
@@ -110,7 +109,7 @@ func (h HTTP) Queue(put, take string) Queue {
 // Lock returns a lock without tokens. In the requests, {value} is the owner. holder may be "".
 //
 // The statuses 409, 412 and 423 mean that another owner holds the lock. The status 404 means that the lock is free. Such a
-// status is a successful release only if the first run has seen it for an owner that does not hold the lock.
+// response is a successful release only if the first run has seen it for an owner that does not hold the lock.
 func (h HTTP) Lock(acquire, release, holder string) Lock {
 	p := h.parser("HTTP.Lock")
 	acquireRequest, releaseRequest := p.write(acquire, "value"), p.write(release, "value")
@@ -124,7 +123,7 @@ func (h HTTP) Lock(acquire, release, holder string) Lock {
 		},
 		Release: func(c Call, owner string) error {
 			x := releaseRequest.send(c, "value", owner)
-			if x.isConflict() && c.hasSeenConflict(strconv.Itoa(x.status)) {
+			if x.isConflict() && c.hasSeenConflict(x.gist()) {
 				return nil
 			}
 			return x.failure()

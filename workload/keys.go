@@ -2,6 +2,7 @@ package workload
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -64,6 +65,9 @@ func drawKey(r *rand.Rand) string {
 	return fmt.Sprint("k", hotKeys+r.IntN(coldKeys))
 }
 
+// neverWritten returns a value that a key never has, because rounds count from 1.
+func neverWritten(key string) string { return key + "-c0-0" }
+
 func (k *keys) put(key, id string) operation {
 	value := key + "-" + id
 	call := withoutOutput(func(c Call) error { return k.Put(c, key, value) })
@@ -101,6 +105,8 @@ func (k *keys) random(r *rand.Rand, id string) operation {
 		return k.delete(key, id)
 	case n >= 5 && k.CompareAndSwap != nil && k.seen[key] != "":
 		return k.cas(key, k.seen[key], id)
+	case n == 5 && k.CompareAndSwap != nil:
+		return k.cas(key, neverWritten(key), id)
 	}
 	return k.put(key, id)
 }
@@ -165,7 +171,7 @@ func (k *keys) rehearseSwap(r *rehearsal, key, value string) {
 	r.expectOutput(swap, true, "for the right old value")
 	r.expectOutput(k.get(key), swap.input.Value, "after a swap")
 	r.succeed(k.put(key, r.nextID()))
-	r.expectOutput(k.cas(key, key+"-c0-0", r.nextID()), false, "for a wrong old value")
+	r.expectOutput(k.cas(key, neverWritten(key), r.nextID()), false, "for a wrong old value")
 }
 
 func (k *keys) parts() (parts []part) {
@@ -186,7 +192,42 @@ func (k *keys) finish(a *audit) error {
 			return err
 		}
 	}
-	return nil
+	if k.CompareAndSwap != nil {
+		if err := k.finishSwap(a, names[0]); err != nil {
+			return err
+		}
+	}
+	if k.Delete == nil {
+		return nil
+	}
+	return a.insist(func(id string) operation { return k.delete(names[0], id) })
+}
+
+// finishSwap demands that a swap can still win at some server.
+func (k *keys) finishSwap(a *audit, key string) (err error) {
+	var old string // "" if the value is not known
+	a.repeat(func() bool {
+		if put := k.put(key, a.nextID()); old == "" {
+			if err = a.tryWrite(put); err != nil {
+				return false
+			}
+			old = put.input.Value
+		}
+		mayHaveWon := false
+		for _, node := range a.survivors() {
+			got := a.call(0, k.cas(key, old, a.nextID()), node)
+			if err = errors.New(got.String()); got.Output == true {
+				err = nil
+				return true
+			}
+			mayHaveWon = mayHaveWon || got.Status == history.Unknown && !got.isIdle
+		}
+		if mayHaveWon {
+			old = ""
+		}
+		return false
+	})
+	return err
 }
 
 // keyValue is a value under a key.

@@ -9,15 +9,16 @@ import (
 // lessons are what the first run has learned about the system. The other runs only read them.
 type lessons struct {
 	start    time.Duration // how long clients wait for their first successful write
-	latency  time.Duration // of a call
+	latency  time.Duration // of a write, on average
+	slowest  time.Duration // of all kinds of call, once the cluster has settled
 	takeover time.Duration // the longest one, while one server is paused
 
 	readers   map[readerName]*layout.Reader
 	conflicts map[functionSays]bool // see [Call.hasSeenConflict]
 
-	harmless map[string]harmlessError // by the kind of the error
-	usual    habits
-	silences silences
+	idleErrors map[string]idleError // by the kind of the error
+
+	reads, writes manners
 
 	// isComplete is false if a check has ended the first run early. The other runs can then be judged only by that check.
 	isComplete bool
@@ -25,9 +26,10 @@ type lessons struct {
 
 func newLessons() *lessons {
 	return &lessons{
-		readers:   map[readerName]*layout.Reader{},
-		conflicts: map[functionSays]bool{},
-		harmless:  map[string]harmlessError{},
-		usual:     habits{},
+		readers:    map[readerName]*layout.Reader{},
+		conflicts:  map[functionSays]bool{},
+		idleErrors: map[string]idleError{},
+		reads:      manners{usual: habits{}},
+		writes:     manners{usual: habits{}},
 	}
 }

@@ -163,7 +163,12 @@ func (l *lock) rehearse(r *rehearsal) error {
 		}
 	}
 	releaseInVain := func(owner string) {
-		r.expect(l.release(owner), "nil for an owner that does not hold the lock", func([]string) bool { return true })
+		if r.mistake != nil {
+			return
+		}
+		if r.expect(l.release(owner), "nil", func([]string) bool { return true }); r.mistake != nil {
+			r.mistake = fmt.Errorf("%w\nit must also succeed for an owner that does not hold the lock", r.mistake)
+		}
 	}
 	r.succeed(first)
 	expectHolder(first.input.Value, "after that owner has acquired the lock")

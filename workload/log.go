@@ -74,7 +74,7 @@ func (l *log) write(_ *rand.Rand, id string, _ bool) operation { return l.append
 
 func (l *log) learn(*history.Operation) {}
 
-// rehearse accepts any order and any repeat, which the other runs explain better.
+// rehearse accepts a repeated entry, which the other runs explain better.
 func (l *log) rehearse(r *rehearsal) error {
 	r.expect(l.read(), "an empty log at first", func(values []string) bool { return len(values) == 0 })
 	var appended []string
@@ -84,9 +84,12 @@ func (l *log) rehearse(r *rehearsal) error {
 			r.succeed(op)
 			appended = append(appended, op.input.Value)
 		}
-		want := slices.Sorted(slices.Values(appended))
-		r.expect(l.read(), fmt.Sprintf("%q after their appends", appended), func(values []string) bool {
-			return slices.Equal(slices.Compact(slices.Sorted(slices.Values(values))), want)
+		want := slices.Clone(appended)
+		r.expect(l.read(), fmt.Sprintf("%q after their appends", want), func(values []string) bool {
+			if values = slices.Clone(values); r.opt.Level == Eventual {
+				values, want = slices.Sorted(slices.Values(values)), slices.Sorted(slices.Values(want))
+			}
+			return slices.Equal(slices.Compact(values), want)
 		})
 	}
 	return r.mistake

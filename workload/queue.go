@@ -37,13 +37,14 @@ func (q Queue) addTo(c *cluster) error {
 	if err := cmp.Or(q.mistake, required(enqueueFunction, dequeueFunction, q.Put != nil, q.Take != nil)); err != nil {
 		return err
 	}
-	return c.addObject(&queue{Queue: q, taken: map[string]bool{}}, "Queue", q.requests, enqueueFunction)
+	return c.addObject(&queue{Queue: q, cluster: c, taken: map[string]bool{}}, "Queue", q.requests, enqueueFunction)
 }
 
 type queue struct {
 	Queue
-	puts  int // that may have taken effect
-	taken map[string]bool
+	cluster *cluster
+	puts    int // that may have taken effect
+	taken   map[string]bool
 }
 
 func (q *queue) put(id string) operation {
@@ -139,7 +140,24 @@ func (q *queue) checkWritten(ops operations) error { return deliveries().Check(o
 func (q *queue) checkLasting(ops operations, end ending) error {
 	checker := deliveries()
 	checker.Drained, checker.Excuse = true, end.excuse
-	return checker.Check(ops)
+	return checker.Check(q.withoutVainTakes(ops))
+}
+
+// withoutVainTakes leaves out the takes that have ended with an idle error, if many puts have shown that this error has no effect.
+// The first run cannot know an error that needs a restart or a burst. The queue must be drained.
+func (q *queue) withoutVainTakes(ops operations) operations {
+	const enoughPuts = 8
+	vain, effective := map[string]int{}, map[string]bool{}
+	for op := range ops {
+		if kind, isIdle := q.cluster.idleErrors[op]; isIdle && !isTake(op) {
+			vain[kind]++
+			effective[kind] = effective[kind] || q.taken[inputOf(op).Value]
+		}
+	}
+	return slices.Values(slices.DeleteFunc(slices.Collect(ops), func(op *history.Operation) bool {
+		kind := q.cluster.idleErrors[op]
+		return isTake(op) && vain[kind] >= enoughPuts && !effective[kind]
+	}))
 }
 
 func (q *queue) checkOrder(ops operations, linearize linearizer) error {

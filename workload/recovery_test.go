@@ -109,6 +109,14 @@ func TestEachServerMustRecover(t *testing.T) {
 			return f.apply(c)
 		}
 	}
+	failsAfterRestart := func(do string, r reply) func(*front, command) reply {
+		return func(f *front, c command) reply {
+			if c.Do == do && f.node.Sim().Node("n3").Boot() > 1 {
+				return r
+			}
+			return f.apply(c)
+		}
+	}
 	const lost = "a server does not respond to reads"
 	for name, c := range map[string]struct {
 		serve func(*front, command) reply
@@ -126,6 +134,14 @@ func TestEachServerMustRecover(t *testing.T) {
 			}
 			return f.apply(c)
 		}, ""},
+		"forwards only reads": {func(f *front, c command) reply {
+			if f.node.Boot() > 1 && !isRead(c) {
+				return reply{Failure: "bad gateway"}
+			}
+			return f.apply(c)
+		}, "a server does not respond to writes"},
+		"deletes fail": {failsAfterRestart("delete", reply{Failure: "internal error"}), "no server confirms a write"},
+		"swaps fail":   {failsAfterRestart("cas", reply{Failure: "internal error"}), "no server confirms a write"},
 		"one key stays locked": {func(f *front, c command) reply {
 			if c.Do == "put" && c.Key == "k1" && f.node.Sim().Node("n3").Boot() > 1 {
 				return reply{Refusal: "locked"}
@@ -316,6 +332,21 @@ func TestLostSwapIsARead(t *testing.T) {
 	}
 }
 
+func TestSwapWithoutAValueFails(t *testing.T) {
+	wantVerdict(t, 3, "not linearizable", func(w *faultline.World) {
+		s := addFronts(w, func(f *front, c command) reply {
+			if c.Do == "cas" && f.agreed.values[c.Key] == "" {
+				c.Old = ""
+			}
+			return f.apply(c)
+		})
+		keys := s.keys()
+		keys.Delete = nil
+		workload.Add(w, workload.Options{}, keys)
+		w.Faults(nil)
+	})
+}
+
 // TestProgressCanFail has a store that stalls while a fault of one kind hits n1.
 func TestProgressCanFail(t *testing.T) {
 	short := fault.Span{Min: 100 * time.Millisecond, Max: time.Second}
@@ -375,4 +406,52 @@ func TestLimitOfEventsSaysWhatHasNotRecovered(t *testing.T) {
 	if err != nil || out.Failure == nil || out.Failure.Kind != faultline.KindLimit || !strings.Contains(out.Failure.Message, "return different values") {
 		t.Errorf("the run ends with %v, %v", out.Failure, err)
 	}
+}
+
+// TestSheddingExcusesNothing has a leader that turns one call in 20 away, with an error that promises nothing.
+func TestSheddingExcusesNothing(t *testing.T) {
+	for _, c := range []struct {
+		workload     string
+		afterRestart bool
+		hasBug       bool
+		want         string
+	}{
+		{"counter", false, false, ""},
+		{"counter", false, true, "no write explains"},
+		{"queue", true, false, ""},
+		{"queue", true, true, "a confirmed write is lost"},
+	} {
+		wantVerdict(t, 3, c.want, func(w *faultline.World) {
+			sheds, writes := w.Sim().Stream("shed").Rand(), 0
+			s := addFronts(w, func(f *front, cmd command) reply {
+				if (!c.afterRestart || f.node.Sim().Node("n3").Boot() > 1) && sheds.IntN(20) == 0 {
+					return reply{Failure: "overloaded"}
+				}
+				if !isRead(cmd) && cmd.Do != "dequeue" && f.node.Sim().Node("client") == nil { // not in the first run
+					if writes++; c.hasBug && writes == 30 { // an increment counts twice, and an item is lost
+						f.agreed.count += 2
+						return reply{}
+					}
+				}
+				return f.apply(cmd)
+			})
+			workload.Add(w, workload.Options{Level: workload.Eventual, Without: workload.Progress}, s.workloads(c.workload)...)
+			w.Faults(nil)
+			w.Script(fault.Fault{Kind: fault.Kill, Target: fault.Target{Nodes: []string{"n3"}}, At: time.Millisecond, For: time.Millisecond})
+		})
+	}
+}
+
+// TestErrorWithALateEffectIsUnknown has followers that fail at once, and pass their increments on every 30 seconds.
+func TestErrorWithALateEffectIsUnknown(t *testing.T) {
+	wantVerdict(t, 2, "", func(w *faultline.World) {
+		s := addFronts(w, func(f *front, c command) reply {
+			if f.node.Name() != "n1" && !isRead(c) {
+				f.node.AfterFunc(30*time.Second, func() { f.apply(c) })
+			}
+			return f.unlessLeader(c, reply{Failure: "outcome unknown"})
+		})
+		workload.Add(w, workload.Options{Without: workload.Progress, Takeover: 8 * time.Second}, s.counter())
+		w.Faults(nil)
+	})
 }

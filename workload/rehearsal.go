@@ -61,8 +61,10 @@ func (r *rehearsal) run(phase time.Duration) error {
 	if err := cmp.Or(r.checkResponses(), r.checkTimes(phase)); err != nil {
 		return err
 	}
-	if err := r.learnHabits(); err != nil {
-		return err
+	for _, s := range []*survey{r.newSurvey(r.objects...), r.newWriteSurvey()} {
+		if err := r.learnHabits(s); err != nil {
+			return err
+		}
 	}
 	r.lessons.isComplete = true
 	if err := r.tryState(); err != nil {
@@ -192,11 +194,12 @@ func (r *rehearsal) noteSuccess(op *history.Operation, isWrite bool) {
 // describe shows the call that has just ended, with its request and its response.
 func (r *rehearsal) describe(got result) string {
 	text := fmt.Sprintf("\t%s(%v) returned ", got.Function, got.Input)
-	if errors.As(got.err, new(unreadable)) {
-		text += "a response without such a value in a place that is known"
-	} else if got.err != nil {
+	switch {
+	case errors.As(got.err, new(unreadable)):
+		text += "a response that does not have that in the same place as the earlier responses"
+	case got.err != nil:
 		text += fmt.Sprintf("the error %q", got.err.Error())
-	} else {
+	default:
 		text += fmt.Sprintf("%#v", got.Output)
 	}
 	if exchange := take(&r.web.lastExchange); exchange != nil {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math/rand/v2"
 	"slices"
 
 	"github.com/hmdsefi/faultline/check"
@@ -43,10 +44,12 @@ type visit struct {
 func (v *visit) call(op operation) result {
 	try := func() bool {
 		v.last = v.client.call(0, op, v.node)
-		if to := v.last.redirect; to != "" && !slices.Contains(v.client.names, to) { // the survey visits the others anyway
-			v.last = v.client.call(0, op, to)
-		}
 		v.ops = append(v.ops, v.last.Operation)
+		if to := v.last.redirect; to != "" && !slices.Contains(v.client.names, to) { // the survey visits the servers anyway
+			if elsewhere := v.client.call(0, op, to); elsewhere.err == nil {
+				v.last, v.ops = elsewhere, append(v.ops, elsewhere.Operation)
+			}
+		}
 		return v.last.err == nil
 	}
 	if v.hasBegun && !op.function.isWrite {
@@ -76,7 +79,9 @@ func (v *visit) failure() error {
 // survey reads each part at each server. It keeps what it has got, and asks again only for the rest.
 type survey struct {
 	*caller
-	rows []*row
+	rows    []*row
+	calls   string   // "reads" or "writes"
+	manners *manners // for those calls
 }
 
 // row has the latest visits for one part.
@@ -87,7 +92,7 @@ type row struct {
 }
 
 func (c *caller) newSurvey(objects ...object) *survey {
-	s := &survey{caller: c}
+	s := &survey{caller: c, calls: "reads", manners: &c.lessons.reads}
 	c.simulator(func() {
 		for _, o := range objects {
 			for _, p := range o.parts() {
@@ -95,6 +100,19 @@ func (c *caller) newSurvey(objects ...object) *survey {
 			}
 		}
 	})
+	return s
+}
+
+// newWriteSurvey returns a survey that writes to each object at each server. All servers get the same key.
+func (c *caller) newWriteSurvey() *survey {
+	s := &survey{caller: c, calls: "writes", manners: &c.lessons.writes}
+	for _, o := range c.objects {
+		s.add(part{read: func(v *visit) (any, error) {
+			var op operation
+			c.simulator(func() { op = o.write(rand.New(rand.NewPCG(1, 1)), c.nextID(), true) })
+			return nil, v.call(op).err
+		}})
+	}
 	return s
 }
 
@@ -191,14 +209,19 @@ func (r *row) compare() error {
 	return check.Convergence{States: func() map[string]any { return states }}.Check(nil)
 }
 
-// leadsToService reports whether the redirects from a server end at a server that shows the part.
-func (r *row) leadsToService(v *visit) bool {
+// isAstray reports whether the redirects from a server end at a server that fails, or never end.
+func (r *row) isAstray(v *visit) bool {
+	if v.last.redirect == "" {
+		return false
+	}
 	for range len(r.visits) {
-		if v = r.visits[v.last.redirect]; v == nil || v.err == nil {
-			return v != nil
+		if v = r.visits[v.last.redirect]; v == nil || v.err == nil { // nil is for a host that is not among the servers
+			return false
+		} else if v.last.redirect == "" {
+			break
 		}
 	}
-	return false
+	return true
 }
 
 // readings returns the final reads, once for each server. Another server stands in for the parts that a server does not show.

@@ -44,7 +44,7 @@ func timesOf(opt Options, first *lessons, lease time.Duration) times {
 	return times{
 		takeover:   takeover,
 		tick:       takeover / ticksPerTakeover,
-		timeout:    cmp.Or(opt.Timeout, max(2*takeover, 2*time.Second, roundUp(8*first.latency))),
+		timeout:    cmp.Or(opt.Timeout, max(2*takeover, 2*time.Second, roundUp(max(8*first.latency, 2*first.slowest)))),
 		within:     cmp.Or(opt.Within, within),
 		patience:   cmp.Or(opt.Within, patience+within),
 		faultPhase: max(roundUp(first.start)+takeoversPerRun*takeover, shortestFaultPhase),

@@ -61,8 +61,9 @@ func (c *cluster) isAnyServerDefinite() bool {
 	return slices.ContainsFunc(c.names, func(node string) bool { return c.standings[node] == definite })
 }
 
-// harmlessError is a kind of error that has had no effect in the first run.
-type harmlessError struct {
+// idleError is a kind of error that an idle server has returned in the first run.
+type idleError struct {
+	hasEffect  bool          // or that run could not tell
 	took       time.Duration // the longest call
 	isOfLeader bool          // the server that confirms writes returns it too, as for a rate limit
 }
@@ -81,7 +82,14 @@ func (c *cluster) isHarmless(r result) bool {
 	if !r.isIdle {
 		return false
 	}
-	seen, isKnown := c.lessons.harmless[kindOf(r.err)]
+	seen, isKnown := c.lessons.idleErrors[kindOf(r.err)]
 	isQuick := c.now()-r.Invoke.Time <= max(2*seen.took, shortestTick)
-	return isKnown && isQuick && (seen.isOfLeader || inputOf(r.Operation).Node != c.confirmer)
+	return isKnown && !seen.hasEffect && isQuick && (seen.isOfLeader || inputOf(r.Operation).Node != c.confirmer)
+}
+
+// noteIdleError remembers a write whose outcome is unknown although the server has responded at once, and has done nothing else.
+func (c *cluster) noteIdleError(r result) {
+	if r.Status == history.Unknown && r.isIdle && r.Return.Time-r.Invoke.Time <= shortestTick {
+		c.idleErrors[r.Operation] = kindOf(r.err)
+	}
 }

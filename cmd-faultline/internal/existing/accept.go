@@ -57,11 +57,12 @@ func (r *Result) updateAccepted(request *Request, module, dir string, runs []*pa
 	var entries []accepted.Entry
 	for _, e := range file.Entries {
 		current := request.currentForm(e, runs)
-		if len(request.Findings) > 0 { // all other entries stay as they are
+		switch {
+		case len(request.Findings) > 0: // all other entries stay as they are
 			current = []accepted.Entry{e}
-		} else if isReplaced(e, runs) {
+		case isReplaced(e, runs):
 			continue
-		} else if len(current) == 0 || packageIsGone(e.Package, module, dir) {
+		case len(current) == 0 || packageIsGone(e.Package, module, dir):
 			r.Stale = append(r.Stale, e)
 			continue
 		}

@@ -104,14 +104,18 @@ func (f listFrame) cut(text, _ string) (values []string, ok bool) {
 	if groups == nil {
 		return nil, false
 	}
-	text = groups[1]
+	if text = groups[1]; text == "" {
+		return nil, true
+	}
 	if f.separator != nil {
 		return f.separator.Split(text, -1), true
 	}
 	for _, at := range slices.Backward(f.token.FindAllStringIndex(text, -1)) {
 		values, text = append(values, text[at[0]:]), text[:at[0]]
 	}
-	values = append(values, text)
+	if text != "" {
+		values = append(values, text)
+	}
 	slices.Reverse(values)
 	return values, true
 }
@@ -119,13 +123,17 @@ func (f listFrame) cut(text, _ string) (values []string, ok bool) {
 // anyWord matches a word, a number or a time.
 const anyWord = `[\pL\pN_]+(?:[.:+-][\pL\pN_]+)*`
 
-// withAnyWords returns a pattern for a text with the same punctuation.
+// withAnyWords returns a pattern for a text with the same punctuation. Spaces may pad the words to any width.
 func withAnyWords(text string) string {
 	gaps := regexp.MustCompile(anyWord).Split(text, -1)
 	for i, gap := range gaps {
 		gaps[i] = quote(gap)
 	}
-	return strings.Join(gaps, anyWord)
+	pattern := regexp.MustCompile(` +`).ReplaceAllString(strings.Join(gaps, anyWord), ` +`)
+	if strings.HasPrefix(text, " ") && len(gaps) > 1 {
+		pattern = " *" + strings.TrimPrefix(pattern, " +")
+	}
+	return strings.ReplaceAll(pattern, "\n +", "\n *")
 }
 
 // quote returns a pattern for a text. A pattern reads a byte that is not UTF-8 as the replacement character.

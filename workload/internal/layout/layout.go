@@ -33,7 +33,8 @@ type Reader struct {
 
 	place      *place   // nil until a sample has had a value
 	empties    []string // the masks of the bodies that mean "no value"
-	mayBeBlank bool     // so does each body that has nothing in the place
+	mayBeBlank bool     // so does a body that has nothing in the place
+	fields     []string // the names at the top of the samples, unless their keys are names
 }
 
 // sample is a response whose meaning is known.
@@ -46,6 +47,8 @@ type sample struct {
 type place struct {
 	path  path  // nil if the body is not JSON
 	frame frame // nil if a value fills its string
+
+	hasGaps bool // an empty entry of a list is no value
 }
 
 // NewReader returns a reader that has seen no sample. pattern is a regular expression for a value.
@@ -75,13 +78,18 @@ func (r *Reader) Learn(body, key string, fits func(values []string) bool) bool {
 func (r *Reader) suggest(s sample) (places []place) {
 	add := func(at path, text string) {
 		for _, f := range r.framesIn(text, s.key) {
-			places = append(places, place{at, f})
+			places = append(places, place{at, f, r.shape != List})
 		}
 	}
 	if documents, ok := decode(s.body); ok && len(documents) > 0 {
 		walk(documents, s.key, r.token.MatchString, add)
 	} else {
 		add(nil, s.body)
+	}
+	for _, p := range places {
+		if !p.hasGaps {
+			places = append(places, place{p.path, p.frame, true})
+		}
 	}
 	return places
 }
@@ -106,9 +114,29 @@ func (r *Reader) adopt(p place, samples []sample) bool {
 		}
 	}
 	if hasValue {
-		r.samples, r.place, r.empties, r.mayBeBlank = samples, &p, empties, mayBeBlank
+		r.samples, r.place, r.empties, r.mayBeBlank, r.fields = samples, &p, empties, mayBeBlank, r.fieldsOf(p, samples)
 	}
 	return hasValue
+}
+
+// fieldsOf returns the names at the top of the samples. It returns nil if the place depends on the key, because a body with
+// the whole store may have any name.
+func (r *Reader) fieldsOf(p place, samples []sample) (names []string) {
+	for _, s := range samples {
+		own, _ := r.valuesAt(p, s.body, s.key)
+		if foreign, _ := r.valuesAt(p, s.body, "?"); len(own) != len(foreign) {
+			return nil
+		}
+		names = append(names, topNames(s.body)...)
+	}
+	return names
+}
+
+// isAlien reports whether a JSON object has nothing in common with the samples, as an error message does.
+func (r *Reader) isAlien(body string) bool {
+	isFamiliar := func(name string) bool { return hasDigit(name) || slices.Contains(r.fields, name) }
+	names := topNames(body)
+	return len(r.fields) > 0 && len(names) > 0 && !slices.ContainsFunc(names, isFamiliar)
 }
 
 // valuesAt returns what a body has in a place. ok is false if the body has no such place, or too many values in it.
@@ -125,7 +153,9 @@ func (r *Reader) valuesAt(p place, body, key string) (values []string, ok bool) 
 			values, ok = append(values, framed...), ok && isFramed
 		}
 	}
-	values = slices.DeleteFunc(values, func(value string) bool { return value == "" })
+	if p.hasGaps {
+		values = slices.DeleteFunc(values, func(value string) bool { return value == "" })
+	}
 	return values, ok && (r.shape == List || len(values) <= 1)
 }
 
@@ -143,7 +173,7 @@ func (r *Reader) Read(body, key string) ([]string, error) {
 		return values, nil
 	case slices.Contains(r.empties, Mask(body)):
 		return nil, nil
-	case ok && (len(values) > 0 || r.mayBeBlank):
+	case ok && (len(values) > 0 || r.mayBeBlank && !r.isAlien(body)):
 		return values, nil
 	}
 	return nil, fmt.Errorf("the first run has seen responses like %q", human.Shorten(r.example(), longestExample))

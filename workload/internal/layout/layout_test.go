@@ -121,6 +121,7 @@ func TestListsKeepTheirOrderAndTheirGarbage(t *testing.T) {
 		"lines":          func(entries []string) string { return strings.Join(entries, "\n") },
 		"brackets":       func(entries []string) string { return fmt.Sprint(entries) },
 		"numbered lines": func(entries []string) string { return "log:\n" + numbered(entries, "%d: %s\n") },
+		"padded numbers": func(entries []string) string { return numbered(entries, "%2d. %s\n") },
 		"lines of JSON":  func(entries []string) string { return numbered(entries, `{"index": %d, "data": "SET %s"}`+"\n") },
 		"by index":       func(entries []string) string { return "{" + numbered(entries, `"%d": %q,`) + `"end0": null}` },
 		"in a string":    func(entries []string) string { return marshal(map[string]string{"log": strings.Join(entries, ",")}) },
@@ -186,5 +187,29 @@ func TestWrongSampleChangesNothing(t *testing.T) {
 	}
 	if got, err := r.Read(`{"value": "k0-c0-3"}`, "k0"); err != nil || !slices.Equal(got, []string{"k0-c0-3"}) {
 		t.Errorf("the reader now returns %q, %v", got, err)
+	}
+}
+
+func TestErrorIsNoAbsence(t *testing.T) {
+	r := layout.NewReader(layout.Value, valuePattern)
+	if !r.Learn(`{"value": "k0-c0-1", "term": 1}`, "k0", equals("k0-c0-1")) || !r.Learn(`{"term": 1}`, "k2", equals()) {
+		t.Fatal("the samples are not understood")
+	}
+	for body, isError := range map[string]bool{`{"error": "bad checksum"}`: true, `{"term": 2, "stale": true}`: false, `{}`: false} {
+		if got, err := r.Read(body, "k0"); len(got) > 0 || isError != (err != nil) {
+			t.Errorf("%s is read as %q, %v", body, got, err)
+		}
+	}
+}
+
+func TestEmptyEntryCountsUnlessASampleHasOne(t *testing.T) {
+	for sample, want := range map[string]int{`["entry-c0-1", "entry-c0-2"]`: 2, `["", "entry-c0-1", "entry-c0-2"]`: 1} {
+		r := layout.NewReader(layout.List, valuePattern)
+		if !r.Learn(sample, "", equals("entry-c0-1", "entry-c0-2")) {
+			t.Fatalf("%s is not understood", sample)
+		}
+		if got, err := r.Read(`["entry-c0-1", null]`, ""); err != nil || len(got) != want {
+			t.Errorf("after %s, a list with a null is read as %q, %v", sample, got, err)
+		}
 	}
 }

@@ -29,7 +29,7 @@ func decode(body string) (documents []any, ok bool) {
 	}
 }
 
-// find returns the texts at the end of the path. A field that is missing or null has none.
+// find returns the texts at the end of the path. A null is an empty text, and a missing field has none.
 func (p path) find(body, key string) (texts []string, ok bool) {
 	documents, ok := decode(body)
 	nodes := []any{documents}
@@ -46,6 +46,13 @@ func (p path) find(body, key string) (texts []string, ok bool) {
 		texts, ok = append(texts, text), ok && (isText || node == nil)
 	}
 	return texts, ok
+}
+
+// topNames returns the names of the members of a body, if it is a JSON object.
+func topNames(body string) []string {
+	var object map[string]any
+	_ = json.Unmarshal([]byte(body), &object) // any other body has no names
+	return sortedNames(object)
 }
 
 func textOf(node any) (text string, ok bool) {
@@ -148,7 +155,10 @@ func elementWith(field, prefix string) step {
 func member(nameOf func(key string) string) step {
 	return func(node any, key string) ([]any, bool) {
 		object, ok := node.(map[string]any)
-		return []any{object[nameOf(key)]}, ok
+		if child, has := object[nameOf(key)]; has {
+			return []any{child}, true
+		}
+		return nil, ok
 	}
 }
 
