@@ -220,7 +220,7 @@ func (a *audit) checkRecovery(s *survey, r *row, survivors []string, mustServe b
 
 // checkAgreement compares the servers that have shown a part. If they differ, the next round reads it again.
 func (a *audit) checkAgreement(r *row) verdict {
-	if !a.opt.promises(Convergence) || len(r.served()) < 2 {
+	if !a.opt.promises(Convergence) || r.isConsumed || len(r.served()) < 2 {
 		return verdict{}
 	}
 	err := r.compare()

@@ -99,7 +99,7 @@ func (q *queue) rehearse(r *rehearsal) error {
 	return r.mistake
 }
 
-func (q *queue) parts() []part { return []part{{read: q.drain}} }
+func (q *queue) parts() []part { return []part{{read: q.drain, isConsumed: true}} }
 
 var errNeverEmpty = errors.New("the queue has more items than were put")
 

@@ -17,6 +17,8 @@ type part struct {
 	read func(v *visit) (state any, err error)
 	// isDigest says that it is Options.State, which every server must show.
 	isDigest bool
+	// isConsumed says that reading it changes it, so the servers cannot be compared.
+	isConsumed bool
 }
 
 // partOf returns the part that one operation shows.
