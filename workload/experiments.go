@@ -76,11 +76,13 @@ func (r *rehearsal) tryError(o object, node string) (isIdle bool, err error) {
 		return false, nil
 	}
 	seen, isKnown := r.lessons.idleErrors[kindOf(got.err)]
-	if !isKnown || isLeader && !seen.isOfLeader {
+	if !isKnown || isLeader && seen.ofLeader == "" {
 		r.client.Sleep(effectDelay)
 		seen.hasEffect = seen.hasEffect || isAccepted(got.err) || before == nil || !reflect.DeepEqual(before, r.look(o))
 	}
-	seen.took, seen.isOfLeader = max(seen.took, got.Return.Time-got.Invoke.Time), seen.isOfLeader || isLeader
+	if seen.took = max(seen.took, got.Return.Time-got.Invoke.Time); isLeader {
+		seen.ofLeader = layout.Mask(got.err.Error())
+	}
 	r.lessons.idleErrors[kindOf(got.err)] = seen
 	return true, nil
 }

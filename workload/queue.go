@@ -42,9 +42,10 @@ func (q Queue) addTo(c *cluster) error {
 
 type queue struct {
 	Queue
-	cluster *cluster
-	puts    int // that may have taken effect
-	taken   map[string]bool
+	cluster     *cluster
+	puts        int // that may have taken effect
+	taken       map[string]bool
+	substitutes int // the confirmed puts of drains
 }
 
 func (q *queue) put(id string) operation {
@@ -103,14 +104,21 @@ func (q *queue) parts() []part { return []part{{read: q.drain, isConsumed: true}
 
 var errNeverEmpty = errors.New("the queue has more items than were put")
 
-// drain empties the queue at one server. Its state is the number of items that any client has taken.
+// drain empties the queue at one server. Its state is the number of items that clients have taken, apart from those that a drain
+// has put in place of its first take.
 func (q *queue) drain(v *visit) (taken any, err error) {
 	var first operation
 	var puts int
 	v.client.simulator(func() { first, puts = v.client.carefully(q.take(v.client.nextID()), v.node), q.puts })
-	for i, op := 0, first; i < puts+3; i, op = i+1, q.take(v.client.nextID()) { // first may be one more put
-		if got := v.call(op); got.err != nil || got.Output == nothing {
-			v.client.simulator(func() { taken = len(q.taken) })
+	for i, op := 0, first; i < puts+3; i, op = i+1, q.take(v.client.nextID()) {
+		got := v.call(op)
+		v.client.simulator(func() {
+			if got.err == nil && !isTake(got.Operation) {
+				q.substitutes++
+			}
+			taken = len(q.taken) - q.substitutes
+		})
+		if got.err != nil || got.Output == nothing {
 			return taken, got.err
 		}
 	}

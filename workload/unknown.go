@@ -63,9 +63,10 @@ func (c *cluster) isAnyServerDefinite() bool {
 
 // idleError is a kind of error that an idle server has returned in the first run.
 type idleError struct {
-	hasEffect  bool          // or that run could not tell
-	took       time.Duration // the longest call
-	isOfLeader bool          // the server that confirms writes returns it too, as for a rate limit
+	hasEffect bool          // or that run could not tell
+	took      time.Duration // the longest call
+	// ofLeader is the mask of its text, if the server that confirms writes returns it too, as for a rate limit.
+	ofLeader string
 }
 
 // kindOf returns what is the same for all errors with one meaning.
@@ -78,13 +79,20 @@ func kindOf(err error) string {
 
 // isHarmless reports whether a call has ended as one in the first run, which had no effect. The error alone does not show that,
 // because a leader may use the same error for a write that it could not finish. But such a write takes time, or leaves traces.
+// A leader that sheds load is seldom idle, so the text of its error must match instead.
 func (c *cluster) isHarmless(r result) bool {
-	if !r.isIdle {
+	if !r.isAnswered {
 		return false
 	}
 	seen, isKnown := c.lessons.idleErrors[kindOf(r.err)]
 	isQuick := c.now()-r.Invoke.Time <= max(2*seen.took, shortestTick)
-	return isKnown && !seen.hasEffect && isQuick && (seen.isOfLeader || inputOf(r.Operation).Node != c.confirmer)
+	switch {
+	case !isKnown || seen.hasEffect || !isQuick:
+		return false
+	case seen.ofLeader != "" && seen.ofLeader == layout.Mask(r.err.Error()):
+		return true
+	}
+	return r.isIdle && inputOf(r.Operation).Node != c.confirmer
 }
 
 // noteIdleError remembers a write whose outcome is unknown although the server has responded at once, and has done nothing else.
