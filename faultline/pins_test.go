@@ -92,7 +92,7 @@ func TestOlderPin(t *testing.T) {
 		t.Fatal(err)
 	}
 	o := runScenarioArgs(t, "invariant-mended", nil, "SCENARIO_DIR="+dir)
-	if o.wants(t, older, `run the command after "pin:"`, "Similar schedules pass too"); o.failed {
+	if o.wants(t, older, "run faultline pin on the artifact", "Similar schedules pass too"); o.failed {
 		t.Errorf("an older pin fails after the fix:\n%s", o.text)
 	}
 

@@ -29,6 +29,9 @@ type Call struct {
 // Connection returns the calling client's connection to c.Node. The first call opens it, and it lasts as long as the client.
 // If open fails, the next call tries again. A client keeps one connection of each type for each server.
 //
+// The client's calls use the value at once, and faults break connections. So it must be safe for concurrent use, and must
+// reconnect by itself, as an http.Client or a gRPC connection does. A bare net.Conn is neither. Do not close it.
+//
 // Do not keep connections in a variable of a test file, because all clients and all runs would share it.
 func Connection[T any](c Call, open func() (T, error)) (T, error) {
 	if c.caller == nil {

@@ -170,7 +170,7 @@ func (c *cluster) addObject(o object, name, outline string, writes ...function) 
 }
 
 func (c *cluster) setDefaults() {
-	c.parts.Budget = defaultBudget
+	c.parts.Budget, c.parts.Plan.MayStall = defaultBudget, !c.opt.promises(Progress)
 	c.parts.Plan.SetDefaultRules(slices.Concat(fault.Default(), fault.LongOutages()))
 	if c.parts.Plan.IsDefault {
 		c.parts.Plan.SetOwnLengths(c.times.faultPhase, c.times.takeover)

@@ -40,7 +40,7 @@ func (a *audit) remark(caughtUp func()) {
 			}
 		}
 	}
-	if confirmed == 0 && tried > 0 {
+	if confirmed == 0 && tried > 0 && a.parts.Plan.Replay == nil { // a shrunk pin may need no write
 		add(run.Remark{Text: "no write succeeded before the faults ended, so the run shows little"})
 	}
 }

@@ -70,7 +70,7 @@ func olderPinPasses(j job) string {
 	if j.replay != nil && j.expect == nil {
 		return text + fmt.Sprintf(`It expects no failure, so check that it still does what you want, and set its "revision" to %d`, fault.Revision)
 	}
-	return text + `To record it again, revert the fix, run the test, and run the command after "pin:" in its report`
+	return text + "To record it again, revert the fix, run the test, and run faultline pin on the artifact of its failure"
 }
 
 // failNearby fails a pin because of a similar schedule that fails.

@@ -100,6 +100,8 @@ type Cluster struct {
 
 	// HasListedOperations says that one client sends a short list of operations, each once.
 	HasListedOperations bool
+	// MayStall says that the test expects no takeover.
+	MayStall bool `json:",omitempty"`
 }
 
 // HasSites reports whether the system has ordinary programs, and rules for faults at their calls.

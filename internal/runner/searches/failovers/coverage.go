@@ -21,6 +21,7 @@ type coverage struct {
 	slowest      time.Duration // of the takeovers; 0 if there was none
 	isLimited    bool          // a written rule limits the length of every fault
 	hasLong      bool          // the rules allow long outages
+	mayStall     bool          // the test expects no takeover
 
 	servers       []string
 	probes        int    // that have fired
@@ -38,7 +39,7 @@ func (c *coverage) count(failed bool) {
 func (c *coverage) addBase(o *Observation, failed bool) {
 	c.count(failed)
 	if o != nil && len(o.Takedowns) > 0 {
-		c.servers = serversOf(o.Takedowns)
+		c.servers, c.mayStall = serversOf(o.Takedowns), o.Cluster != nil && o.Cluster.MayStall
 		c.isLimited = !slices.ContainsFunc(o.Takedowns, func(t Takedown) bool { return t.For.Max == 0 })
 		c.hasLong = slices.ContainsFunc(o.Takedowns, func(t Takedown) bool { return t.IsLong })
 	}
@@ -107,6 +108,7 @@ func (c *coverage) account() report.Account {
 	switch {
 	case c.hasEndedEarly():
 		a.Warnings = []string{"no takeover was tested, because the search has ended before its first failover; raise FAULTLINE_BUDGET"}
+	case c.mayStall:
 	case c.lacksTakeover() && c.isMeantToBeAlone():
 		a.Notes = []string{c.noTakeover()}
 	case c.lacksTakeover():

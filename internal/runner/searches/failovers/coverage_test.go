@@ -19,3 +19,12 @@ func TestWarningsOfFailoversSayWhatToRaise(t *testing.T) {
 	c.addProbe(Case{Victim: "n1"}, &Observation{IsStalled: true})
 	want("raise FAULTLINE_BUDGET for longer outages")
 }
+
+func TestNoWarningIfNoTakeoverIsExpected(t *testing.T) {
+	for mayStall, want := range map[bool]int{false: 1, true: 0} {
+		c := coverage{servers: []string{"n1", "n2"}, probes: 2, stalledProbes: 1, made: 3, irreplaceable: "n1", mayStall: mayStall}
+		if got := c.account().Warnings; len(got) != want {
+			t.Errorf("if the test may stall (%v), the warnings are %q; want %d", mayStall, got, want)
+		}
+	}
+}

@@ -52,6 +52,7 @@ func (p *Plan) cluster() run.Cluster {
 		CanResize:    p.Quiet > 0 && len(p.script) == 0,
 		Unrestricted: p.Unrestricted,
 		Writes:       p.Writes,
+		MayStall:     p.MayStall,
 
 		HasListedOperations: p.HasListedOperations,
 	}

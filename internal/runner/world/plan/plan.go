@@ -60,6 +60,8 @@ type Plan struct {
 	HasListedOperations bool
 	// Writes becomes [run.Cluster.Writes].
 	Writes []string
+	// MayStall is [run.Cluster.MayStall].
+	MayStall bool
 	// Outlast is how long some outages must last, so that a bound on progress can end. It may be 0.
 	Outlast time.Duration
 	// HasOwnLengths says that [Plan.SetOwnLengths] was called.
