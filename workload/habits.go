@@ -63,8 +63,8 @@ func (c *cluster) mayBeSilent(m *manners, silent []string) (excused []string) {
 	return excused
 }
 
-// calmReads is what a run has seen of its servers between its first success and its first fault. The first run shows only one
-// form of a system that the setup draws.
+// calmReads is what a run has seen of its servers between its first success and its first fault. The first runs cannot
+// show every form of a system that the setup draws.
 type calmReads struct {
 	hasBegun bool
 	usual    habits

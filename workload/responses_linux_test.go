@@ -117,6 +117,12 @@ func TestResponses(t *testing.T) {
 		wantSetupError(t, faultline.Options{}, setup(twice, counter), "write Counter.Get yourself")
 		wantSetupError(t, faultline.Options{}, setup(accepts, keysAt(plain)), "HTTP.AcceptedConfirms")
 	})
+	t.Run("drawn format", func(t *testing.T) {
+		inText := func(r request) (int, string) { return http.StatusOK, fmt.Sprint("count=", r.apply(r.command).Number) }
+		wantVerdict(t, 4, "", func(w *faultline.World) {
+			setup([]func(request) (int, string){inJSON, inText}[w.Draw("format", 0, 1)], counter)(w)
+		})
+	})
 	t.Run("connections", checkConnections)
 }
 

@@ -110,11 +110,7 @@ func (c *cluster) judge(readings []reading, unsettled verdict) (verdict, outlook
 func (c *cluster) judgeValues() verdict {
 	for _, r := range c.records {
 		if response, is := r.Output.(unreadable); is {
-			err := fmt.Errorf("%v\n%w", r.Operation, response.why)
-			if c.parts.Draws.UsesSeed() {
-				err = fmt.Errorf("%w\nif the setup draws the format of the responses, write that function yourself", err)
-			}
-			return failure(checkWritten, "a success cannot be read", noLevel, err)
+			return failure(checkWritten, "a success cannot be read", noLevel, fmt.Errorf("%v\n%w", r.Operation, response.why))
 		}
 	}
 	err := c.checkWritten(slices.Values)

@@ -27,7 +27,8 @@ type Rehearsal struct {
 	failure *kernel.Failure // of a check of the test; may be nil
 }
 
-// Rehearsals holds the rehearsals of a test by their outlines. A setup that draws its workloads needs one for each choice.
+// Rehearsals holds the rehearsals of a test by their outlines. A setup that draws its workloads, or a mode of its system, needs one
+// for each choice.
 type Rehearsals map[string]*Rehearsal
 
 // stage says which rehearsal a run is, or needs.
@@ -44,6 +45,7 @@ var errOtherOutline = errors.New("the seed has drawn another outline")
 // Rehearsal returns what the rehearsal with an outline has shown. The outline is not empty, and says what the rehearsal depends on.
 // If isRunning is true, this run is the rehearsal. The setup's clients must then fill in the result, and stop the simulation.
 func (w *World) Rehearsal(outline string) (r *Rehearsal, isRunning bool) {
+	outline += w.Draws.Form()
 	w.outline = outline
 	switch done := w.rehearsals[outline]; {
 	case w.isRehearsal && w.wanted != "" && w.wanted != outline:

@@ -14,10 +14,13 @@ type Setup struct {
 	sim      *kernel.Sim
 	numbers  map[string]int
 	usesSeed bool
+
+	form  string // see [Setup.Form]
+	forms int64  // how many there are
 }
 
 // NewSetup returns the draws of a setup that has drawn nothing yet.
-func NewSetup(sim *kernel.Sim) *Setup { return &Setup{sim: sim, numbers: map[string]int{}} }
+func NewSetup(sim *kernel.Sim) *Setup { return &Setup{sim: sim, numbers: map[string]int{}, forms: 1} }
 
 // UsesSeed reports whether the system may differ between seeds.
 func (s *Setup) UsesSeed() bool { return s.usesSeed }
@@ -51,5 +54,14 @@ func (s *Setup) Number(name string, least, most int, inSetup bool) int {
 	width := int64(most) - int64(least)
 	v := least + int(p.SettleWithin(0, p.Stream().Between(0, 0, width), width))
 	s.numbers[name] = v
+	if 0 <= width && width < mostForms && s.forms*(width+1) <= mostForms {
+		s.form, s.forms = fmt.Sprintf("%s%s=%d ", s.form, name, v), s.forms*(width+1)
+	}
 	return v
 }
+
+// mostForms limits the work that is done once for each form.
+const mostForms = 6
+
+// Form returns the first numbers that were drawn from only a few values. Such a number often selects a mode of the system.
+func (s *Setup) Form() string { return s.form }
