@@ -54,6 +54,7 @@ func Add(w *faultline.World, opt Options, workloads ...Workload) {
 	}
 	c.times = timesOf(opt, c.lessons, c.lease)
 	c.setDefaults()
+	c.parts.Promises = opt.demands(c.lease)
 	c.outages = watchOutages(c)
 	c.addClients()
 	c.addOperators()

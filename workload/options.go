@@ -80,6 +80,25 @@ const (
 
 func (o Options) promises(p Promise) bool { return o.Without&p == 0 }
 
+// demands names each thing that a test promises. A stronger test has all demands of a weaker test, unless a length differs.
+func (o Options) demands(lease time.Duration) (names []string) {
+	for level := o.Level; level <= Eventual; level++ {
+		names = append(names, "the level "+level.String())
+	}
+	for i, name := range []string{"Durability", "Persistence", "Convergence", "Progress"} {
+		if o.promises(1 << i) {
+			names = append(names, "the promise "+name)
+		}
+	}
+	if o.Within > 0 {
+		names = append(names, fmt.Sprint("the bound of ", o.Within))
+	}
+	if lease > 0 {
+		names = append(names, fmt.Sprint("the lease of ", lease))
+	}
+	return names
+}
+
 func (o Options) validate() error {
 	switch {
 	case o.Level > Eventual:

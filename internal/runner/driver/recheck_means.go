@@ -40,11 +40,12 @@ func (c *State) meansOfFailure(x *run.Result) []string {
 	})
 }
 
-// meansWith returns the operations and the nodes of a run, with some of its checks and its rules for faults.
+// meansWith returns the promises, the operations and the nodes of a run, with some of its checks and its rules for faults.
 func (c *State) meansWith(x *run.Result, wantsCheck func(name string) bool, wantsFault func(fault.Kind) bool) (means []string) {
 	if x.System == nil || x.System.Sim == nil {
 		return nil
 	}
+	means = slices.Clone(x.System.Promises)
 	isListed := map[string]bool{}
 	for op := range x.System.History.All() {
 		if !isListed[op.Function] {

@@ -111,7 +111,9 @@ type System struct {
 	Scripted   []string               // IDs of the faults that the run has taken from the test's script, and not from a schedule
 	Rules      fault.Rules            // rules from which faults are drawn
 	Budget     time.Duration          // replaces the default budget of the test, unless it is 0
-	Reliable   []string               // services whose calls must succeed, unless a script says otherwise
+	// Promises has what a workload demands, such as "the level StaleReads". A fix must keep them.
+	Promises []string
+	Reliable []string // services whose calls must succeed, unless a script says otherwise
 
 	Survey        *fault.Survey  // nil unless an experiment has made one
 	Cluster       func() Cluster // nil in an outline

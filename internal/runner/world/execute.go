@@ -167,6 +167,7 @@ func (e *execution) result() *Result {
 		Schedule:      func() *fault.Schedule { return e.Plan.Schedule(e.Clients.Choices()) },
 		Scripted:      e.Plan.ScriptIDs(),
 		Budget:        e.Budget,
+		Promises:      e.Promises,
 		HasColdStarts: e.Startup.Exists() && e.recipe.Options.ColdStarts > 0,
 		Evidence:      run.Evidence{Descriptions: e.Descriptions, Groups: e.Machines.Groups(), Disks: e.Machines.Disks},
 	}

@@ -85,6 +85,8 @@ type World struct {
 	Unsettled func() error
 	// Budget replaces the default budget of the test, unless it is 0.
 	Budget time.Duration
+	// Promises becomes [run.System.Promises].
+	Promises []string
 
 	stage
 }
