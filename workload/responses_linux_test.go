@@ -142,8 +142,11 @@ func checkConnections(t *testing.T) {
 			workload.Add(w, workload.Options{}, counter)
 		}
 	}
+	var mu sync.Mutex
 	opened, calls := map[*faultline.Client]int{}, 0
 	wantVerdict(t, 2, "", setup(func(c workload.Call) *http.Client {
+		mu.Lock()
+		defer mu.Unlock()
 		calls++
 		client, _ := workload.Connection(c, func() (*http.Client, error) {
 			opened[c.Client]++
