@@ -40,10 +40,17 @@ func (a Admin) addTo(c *cluster) error {
 	return nil
 }
 
+// serverName is the target of an administrative operation.
+type serverName string
+
+func (s serverName) String() string { return string(s) }
+
+func (serverName) values() []string { return nil }
+
 func (a Admin) do(target string) operation {
 	return operation{
 		function: function{name: a.Name, field: fmt.Sprintf("Admin.Do of %q", a.Name), changesMembers: a.Undo != nil},
-		input:    input{Value: target},
+		args:     serverName(target),
 		call:     withoutOutput(func(c Call) error { return a.Do(c, target) }),
 	}
 }
@@ -51,7 +58,7 @@ func (a Admin) do(target string) operation {
 func (a Admin) undo(target string) operation {
 	return operation{
 		function: function{name: "undo-" + a.Name, field: fmt.Sprintf("Admin.Undo of %q", a.Name)},
-		input:    input{Value: target},
+		args:     serverName(target),
 		call:     withoutOutput(func(c Call) error { return a.Undo(c, target) }),
 	}
 }
@@ -123,7 +130,7 @@ func (c *caller) beginChange(undo operation) (mayBegin bool) {
 	c.simulator(func() {
 		m := &c.members
 		mayBegin, m.isChanged = !m.isChanged, true
-		isKnown := func(other operation) bool { return other.function == undo.function && other.input == undo.input }
+		isKnown := func(other operation) bool { return other.function == undo.function && other.args == undo.args }
 		if mayBegin && !slices.ContainsFunc(m.undos, isKnown) {
 			m.undos = append(m.undos, undo)
 		}

@@ -37,7 +37,7 @@ func (c *cluster) addAudit() {
 	for _, name := range c.checks() {
 		c.parts.Checks.FinalAtAnyLength(name, func() error {
 			if !a.isDone {
-				a.isDone, a.verdict = true, verdict{checkResponds, a.whyUnfinished()}
+				a.isDone, a.verdict = true, verdict{check: checkResponds, harm: "the final reads do not end", err: a.whyUnfinished()}
 			}
 			if name == a.verdict.check {
 				return a.verdict.err
@@ -103,19 +103,18 @@ func (a *audit) settle() (found verdict) {
 		if unsettled.err != nil && len(a.undos) == 0 {
 			a.undoLateChanges()
 		}
-		var ahead outlook
 		a.simulator(func() {
-			found, ahead = a.judge(s.readings(), unsettled)
+			found = weakest(a.judge(s.readings(), unsettled))
 			a.verdict = found
 		})
-		if unsettled.err == nil && ahead != decided { // a confirmed write may still show
+		if unsettled.err == nil && found.ahead != decided { // a confirmed write may still show
 			a.hasDiffered = true
 			for _, r := range s.rows {
 				r.forget()
 			}
 		}
 		hasWaited := a.now() > a.quiet()+2*a.timeout+2*a.times.takeover
-		return ahead == decided || ahead == failsAnyway && hasWaited
+		return found.ahead == decided || found.ahead == failsAnyway && hasWaited
 	})
 	a.settledAt = a.now()
 	a.hasComparedAll = len(s.failures()) == 0
@@ -158,7 +157,7 @@ func (a *audit) mustServe() bool {
 // late returns the verdict for a system that has not recovered by now.
 func (a *audit) late(check, problem string, err error) verdict {
 	waited := (a.now() - a.quiet()).Round(time.Second)
-	return verdict{check, fmt.Errorf("%s %v after the faults, so %s\n%w", problem, waited, noLevel, err)}
+	return verdict{check: check, harm: problem, err: fmt.Errorf("%s %v after the faults, so %s\n%w", problem, waited, noLevel, err), ahead: open}
 }
 
 // readServers undoes the changes of the membership, and then makes one round of the survey.
@@ -184,6 +183,7 @@ func (a *audit) askAll(s *survey, mustServe bool) (unsettled verdict) {
 		if found.err == nil {
 			found = a.checkAgreement(r)
 		}
+		found.object = r.object
 		r.isSettled = found.err == nil
 		if unsettled.err == nil || found.check == checkResponds && unsettled.check != checkResponds {
 			unsettled = found
@@ -239,11 +239,9 @@ func (a *audit) checkAgreement(r *row) verdict {
 // It comes last, because a write can repair a replica.
 func (a *audit) writeAgain() (found verdict) {
 	for _, o := range a.objects {
-		switch err := o.finish(a); {
-		case errors.As(err, new(lockViolation)):
-			return disorder(err)
-		case err != nil:
-			return a.unwritable(err)
+		if found = o.finish(a); found.err != nil {
+			found.object = o
+			return found
 		}
 	}
 	s := a.newWriteSurvey()
@@ -256,13 +254,17 @@ func (a *audit) writeAgain() (found verdict) {
 	return found
 }
 
-// insist makes new writes until some server confirms one. At the deadline it returns the last failure.
-func (a *audit) insist(write func(id string) operation) (err error) {
+// insist makes new writes until some server confirms one. At the deadline it gives up.
+func (a *audit) insist(write func(id string) operation) verdict {
+	var err error
 	a.repeat(func() bool {
 		err = a.tryWrite(write(a.nextID()))
 		return err == nil
 	})
-	return err
+	if err != nil {
+		return a.unwritable(err)
+	}
+	return verdict{}
 }
 
 // tryWrite calls the servers in turn until one of them confirms a write.

@@ -68,8 +68,7 @@ func (c *caller) nextID() string {
 
 // call makes an operation at a server. round is the round of the client's loop, or 0 outside of a loop.
 func (c *caller) call(round int, op operation, node string) (r result) {
-	in := op.input
-	in.Node = node
+	in := input{node, op.args}
 	var recorded clients.Op
 	var before activity
 	c.simulator(func() {
@@ -140,7 +139,7 @@ func (c *cluster) learn(op operation, r result) {
 	if r.err == nil {
 		c.confirmer, c.freshest = inputOf(r.Operation).Node, cmp.Or(op.readBack, c.freshest)
 	}
-	c.outages.noteWrite(r)
+	c.outages.noteWrite(op.function, r)
 }
 
 // callAny calls the servers in turn until a server accepts. It begins with the server that has last confirmed a write.

@@ -159,11 +159,11 @@ func (c *cluster) findServers() error {
 
 // addObject adds the object of a workload. outline says what its first run depends on, and writes are its functions that
 // change the state.
-func (c *cluster) addObject(o object, name, outline string, writes ...function) error {
-	if slices.ContainsFunc(c.objects, func(other object) bool { return reflect.TypeOf(other) == reflect.TypeOf(o) }) {
-		return fmt.Errorf("%s is passed twice; a test has at most one workload of each type", name)
+func (c *cluster) addObject(o object, outline string, writes ...function) error {
+	if slices.ContainsFunc(c.objects, func(other object) bool { return other.name() == o.name() }) {
+		return fmt.Errorf("%s is passed twice; a test has at most one workload of each type", o.name())
 	}
-	c.objects, c.outline = append(c.objects, o), c.outline+name+outline
+	c.objects, c.outline = append(c.objects, o), c.outline+o.name()+outline
 	for _, f := range writes {
 		c.parts.Plan.Writes = append(c.parts.Plan.Writes, f.name)
 	}

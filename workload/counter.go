@@ -32,13 +32,23 @@ func (n Counter) addTo(c *cluster) error {
 	if err := cmp.Or(n.mistake, required(incrementFunction, countFunction, n.Increment != nil, n.Get != nil)); err != nil {
 		return err
 	}
-	return c.addObject(&counter{n, c}, "Counter", n.requests, incrementFunction)
+	return c.addObject(&counter{n, c}, n.requests, incrementFunction)
 }
 
 type counter struct {
 	Counter
 	cluster *cluster
 }
+
+func (*counter) name() string { return "Counter" }
+
+func (n *counter) checks() []string { return levelChecks(n.cluster.opt.Level) }
+
+func (n *counter) judge(h hearing) verdict { return h.climb(n) }
+
+func (*counter) isRead(op *history.Operation) bool { return isCount(op) }
+
+func isCount(op *history.Operation) bool { return op.Function == countFunction.name }
 
 func (n *counter) increment() operation {
 	get := n.get()
@@ -70,7 +80,7 @@ func (n *counter) rehearse(r *rehearsal) error {
 		}
 		confirmed += increments
 		least, most := confirmed, len(slices.DeleteFunc(r.operationsOf(n), func(op *history.Operation) bool {
-			return isRead(op) || op.Status == history.Fail
+			return isCount(op) || op.Status == history.Fail
 		}))
 		r.expect(n.get(), fmt.Sprintf("%d after %[1]d increments", confirmed), func(values []string) bool {
 			count, err := strconv.Atoi(strings.Join(values, " "))
@@ -82,20 +92,20 @@ func (n *counter) rehearse(r *rehearsal) error {
 
 func (n *counter) parts() []part { return []part{partOf(n.get())} }
 
-func (n *counter) finish(a *audit) error {
+func (n *counter) finish(a *audit) verdict {
 	return a.insist(func(string) operation { return n.increment() })
 }
 
 // bounds returns the checker for the counts that isChecked selects.
 func bounds(isChecked func(*history.Operation) bool) check.Counter {
 	return check.Counter{
-		Add:  func(op *history.Operation) (int64, bool) { return 1, !isRead(op) },
+		Add:  func(op *history.Operation) (int64, bool) { return 1, !isCount(op) },
 		Read: func(op *history.Operation) (int64, bool) { return outputOf[int64](op), isChecked(op) },
 	}
 }
 
 func (n *counter) checkWritten(ops operations) error {
-	if err := bounds(isRead).Check(fromTheStart(ops, isRead)); err != nil {
+	if err := bounds(isCount).Check(fromTheStart(ops, isCount)); err != nil {
 		return overcount{err}
 	}
 	return nil
@@ -128,7 +138,7 @@ func (n *counter) checkLasting(ops operations, end ending) error {
 
 // demandingOnly returns a history in which the confirmed increments that are not demanded have an unknown outcome.
 func demandingOnly(ops operations, isDemanded func(*history.Operation) bool) operations {
-	return asUnknown(ops, func(op *history.Operation) bool { return op.Status == history.OK && !isRead(op) && !isDemanded(op) })
+	return asUnknown(ops, func(op *history.Operation) bool { return op.Status == history.OK && !isCount(op) && !isDemanded(op) })
 }
 
 // strongestBase returns the count after the last restart that demands the most, with the confirmed increments that follow
@@ -136,12 +146,12 @@ func demandingOnly(ops operations, isDemanded func(*history.Operation) bool) ope
 func strongestBase(ops []*history.Operation, end ending) (base *history.Operation) {
 	var most int64
 	for i, read := range ops {
-		if !isRead(read) || read.Status != history.OK || !end.mustLast(read) || end.isFinal(read) {
+		if !isCount(read) || read.Status != history.OK || !end.mustLast(read) || end.isFinal(read) {
 			continue
 		}
 		demanded := outputOf[int64](read)
 		for _, later := range ops[i:] {
-			if !isRead(later) && later.Status == history.OK && later.Invoke.Event > read.Return.Event {
+			if !isCount(later) && later.Status == history.OK && later.Invoke.Event > read.Return.Event {
 				demanded++
 			}
 		}
@@ -153,11 +163,11 @@ func strongestBase(ops []*history.Operation, end ending) (base *history.Operatio
 }
 
 func (n *counter) checkOrder(ops operations, linearize linearizer) error {
-	if err := bounds(isRead).Check(ops); err != nil { // it is much faster than a search that finds no order
+	if err := bounds(isCount).Check(ops); err != nil { // it is much faster than a search that finds no order
 		return err
 	}
 	return linearize(linear.Counter(func(op *history.Operation) linear.Call {
-		if isRead(op) {
+		if isCount(op) {
 			return linear.Count("", outputOf[int64](op))
 		}
 		return linear.Add("", 1)

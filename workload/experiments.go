@@ -222,7 +222,7 @@ func (r *rehearsal) tryPowerLoss() error {
 }
 
 func wasWrittenIn(records []record, value string) bool {
-	return slices.ContainsFunc(records, func(r record) bool { return inputOf(r.Operation).Value == value })
+	return slices.ContainsFunc(records, func(r record) bool { return slices.Contains(valuesIn(r.Operation), value) })
 }
 
 // disklessMachines returns the machines other than clients, if the test's faults let them crash, and none has written to its disk.

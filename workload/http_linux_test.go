@@ -176,12 +176,12 @@ func TestHTTP(t *testing.T) {
 	}{
 		"no token": {
 			workload.HTTP{Port: 8080}.Keys("PUT /put?key={key}", "GET /get?key={key}"),
-			[]string{"Keys.Put fails at every server", `request:  PUT http://n1:8080/put?key=k0 "k0-c0-1"`, `response: 403 Forbidden "who are you?"`},
+			[]string{"Keys.Put fails at every server", `request:  PUT http://n1:8080/put?key=k0 "k0-c0-1z"`, `response: 403 Forbidden "who are you?"`},
 		},
 		"wrong port": {workload.HTTP{}.Counter("POST /increment", "GET /count"), []string{"connection refused", "request:  GET http://n2:80/count"}},
 		"wrong read": {
 			api.Keys("PUT /put?key={key}", "GET /get?name={key}"),
-			[]string{`Keys.Get does not return "k0-c0-1" after a put`, "request:  GET http://n1:8080/get?name=k0", "response: 404 Not Found"},
+			[]string{`Keys.Get does not return "k0-c0-1z" after a put`, "request:  GET http://n1:8080/get?name=k0", "response: 404 Not Found"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"slices"
+	"strings"
 
 	"github.com/hmdsefi/faultline/check"
 	"github.com/hmdsefi/faultline/check/linear"
@@ -41,7 +42,7 @@ func (k Keys) addTo(c *cluster) error {
 		return err
 	}
 	outline := fmt.Sprint(k.requests, k.Delete != nil, k.CompareAndSwap != nil)
-	return c.addObject(&keys{Keys: k, seen: map[string]string{"k0": ""}, cluster: c}, "Keys", outline, putFunction, deleteFunction)
+	return c.addObject(&keys{Keys: k, seen: map[string]string{"k0": ""}, cluster: c}, outline, putFunction, deleteFunction)
 }
 
 // Operations meet on the hot keys. The cold keys are seldom overwritten, so they keep their damage until the final reads.
@@ -58,6 +59,39 @@ type keys struct {
 	seen    map[string]string // for each key that was called, the value that a client has last seen
 }
 
+// keyArguments are the arguments of all functions of [Keys].
+type keyArguments struct {
+	Key   string
+	Value string `json:",omitempty"`
+	Old   string `json:",omitempty"`
+}
+
+// String is like "k0 = k0-c2-17z".
+func (a keyArguments) String() string {
+	switch {
+	case a.Old != "":
+		return fmt.Sprintf("%s = %s if it is %s,", a.Key, a.Value, a.Old)
+	case a.Value != "":
+		return a.Key + " = " + a.Value
+	}
+	return a.Key
+}
+
+func (a keyArguments) values() []string { return strings.Fields(a.Value + " " + a.Old) }
+
+func keyOf(op *history.Operation) string { return argumentsOf[keyArguments](op).Key }
+
+func (*keys) name() string { return "Keys" }
+
+func (k *keys) checks() []string { return levelChecks(k.cluster.opt.Level) }
+
+func (k *keys) judge(h hearing) verdict { return h.climb(k) }
+
+func (*keys) isRead(op *history.Operation) bool {
+	_, isWritten := writtenBy(op)
+	return !isWritten
+}
+
 func drawKey(r *rand.Rand) string {
 	if r.IntN(2) == 0 {
 		return fmt.Sprint("k", r.IntN(hotKeys))
@@ -66,24 +100,24 @@ func drawKey(r *rand.Rand) string {
 }
 
 // neverWritten returns a value that a key never has, because rounds count from 1.
-func neverWritten(key string) string { return key + "-c0-0" }
+func neverWritten(key string) string { return unique(key, "c0-0") }
 
 func (k *keys) put(key, id string) operation {
-	value := key + "-" + id
+	value := unique(key, id)
 	call := withoutOutput(func(c Call) error { return k.Put(c, key, value) })
-	return operation{object: k, function: putFunction, input: input{Key: key, Value: value}, call: call, readBack: new(k.get(key))}
+	return operation{object: k, function: putFunction, args: keyArguments{Key: key, Value: value}, call: call, readBack: new(k.get(key))}
 }
 
 func (k *keys) get(key string) operation {
 	call := func(c Call) (any, error) { return k.Get(c, key) }
-	return operation{object: k, function: getFunction, input: input{Key: key}, call: call}
+	return operation{object: k, function: getFunction, args: keyArguments{Key: key}, call: call}
 }
 
 func (k *keys) delete(key, id string) operation {
 	return operation{
 		object:     k,
 		function:   deleteFunction,
-		input:      input{Key: key},
+		args:       keyArguments{Key: key},
 		call:       withoutOutput(func(c Call) error { return k.Delete(c, key) }),
 		readBack:   new(k.get(key)),
 		substitute: new(k.put(key, id)),
@@ -91,9 +125,9 @@ func (k *keys) delete(key, id string) operation {
 }
 
 func (k *keys) cas(key, old, id string) operation {
-	value := key + "-" + id
+	value := unique(key, id)
 	call := func(c Call) (any, error) { return k.CompareAndSwap(c, key, old, value) }
-	return operation{object: k, function: casFunction, input: input{Key: key, Value: value, Old: old}, call: call}
+	return operation{object: k, function: casFunction, args: keyArguments{Key: key, Value: value, Old: old}, call: call}
 }
 
 func (k *keys) random(r *rand.Rand, id string) operation {
@@ -119,7 +153,7 @@ func (k *keys) write(r *rand.Rand, id string, isBulk bool) operation {
 }
 
 func (k *keys) learn(op *history.Operation) {
-	in := inputOf(op)
+	in := argumentsOf[keyArguments](op)
 	value, isWritten := writtenBy(op)
 	switch {
 	case op.Status == history.OK && op.Function == getFunction.name:
@@ -133,7 +167,8 @@ func (k *keys) learn(op *history.Operation) {
 
 // writtenBy returns the value that an operation writes if it takes effect. A delete writes "".
 func writtenBy(op *history.Operation) (value string, isWritten bool) {
-	return inputOf(op).Value, !isRead(op)
+	isRead := op.Function == getFunction.name || op.Output == false
+	return argumentsOf[keyArguments](op).Value, !isRead
 }
 
 // rehearse reads a value that is neither the first of its key nor the latest of the store. So the responses show
@@ -142,17 +177,17 @@ func (k *keys) rehearse(r *rehearsal) error {
 	const key, otherKey, unusedKey, noValue = "k0", "k1", "k2", "for a key without a value"
 	first, second, other := k.put(key, r.nextID()), k.put(key, r.nextID()), k.put(otherKey, r.nextID())
 	r.succeed(first)
-	r.expectOutput(k.get(key), first.input.Value, "after a put")
+	r.expectOutput(k.get(key), first.value(), "after a put")
 	r.expectOutput(k.get(unusedKey), "", noValue)
 	r.succeed(second)
 	r.succeed(other)
-	r.expectOutput(k.get(key), second.input.Value, "after a second put")
-	r.expectOutput(k.get(otherKey), other.input.Value, "after a put")
+	r.expectOutput(k.get(key), second.value(), "after a second put")
+	r.expectOutput(k.get(otherKey), other.value(), "after a put")
 	r.expectOutput(k.get(unusedKey), "", noValue)
 	r.sampleEachServer(k.get(unusedKey), "")
 	if k.CompareAndSwap != nil {
-		k.rehearseSwap(r, key, second.input.Value)
-		r.sample(k.cas(unusedKey, first.input.Value, r.nextID()), false)
+		k.rehearseSwap(r, key, second.value())
+		r.sample(k.cas(unusedKey, first.value(), r.nextID()), false)
 	}
 	if k.Delete != nil {
 		r.succeed(k.delete(key, r.nextID()))
@@ -160,7 +195,7 @@ func (k *keys) rehearse(r *rehearsal) error {
 		r.succeed(k.delete(key, r.nextID()))
 	}
 	if k.Delete != nil && k.CompareAndSwap != nil {
-		r.sample(k.cas(key, first.input.Value, r.nextID()), false)
+		r.sample(k.cas(key, first.value(), r.nextID()), false)
 	}
 	return r.mistake
 }
@@ -169,7 +204,7 @@ func (k *keys) rehearse(r *rehearsal) error {
 func (k *keys) rehearseSwap(r *rehearsal, key, value string) {
 	swap := k.cas(key, value, r.nextID())
 	r.expectOutput(swap, true, "for the right old value")
-	r.expectOutput(k.get(key), swap.input.Value, "after a swap")
+	r.expectOutput(k.get(key), swap.value(), "after a swap")
 	r.succeed(k.put(key, r.nextID()))
 	r.expectOutput(k.cas(key, neverWritten(key), r.nextID()), false, "for a wrong old value")
 }
@@ -184,21 +219,21 @@ func (k *keys) parts() (parts []part) {
 	return parts
 }
 
-func (k *keys) finish(a *audit) error {
+func (k *keys) finish(a *audit) verdict {
 	var names []string
 	a.simulator(func() { names = slices.Sorted(maps.Keys(k.seen)) })
 	for _, key := range names {
-		if err := a.insist(func(id string) operation { return k.put(key, id) }); err != nil {
-			return err
+		if found := a.insist(func(id string) operation { return k.put(key, id) }); found.err != nil {
+			return found
 		}
 	}
 	if k.CompareAndSwap != nil {
 		if err := k.finishSwap(a, names[0]); err != nil {
-			return err
+			return a.unwritable(err)
 		}
 	}
 	if k.Delete == nil {
-		return nil
+		return verdict{}
 	}
 	return a.insist(func(id string) operation { return k.delete(names[0], id) })
 }
@@ -211,7 +246,7 @@ func (k *keys) finishSwap(a *audit, key string) (err error) {
 			if err = a.tryWrite(put); err != nil {
 				return false
 			}
-			old = put.input.Value
+			old = put.value()
 		}
 		mayHaveWon := false
 		for _, node := range a.survivors() {
@@ -238,11 +273,11 @@ func (kv keyValue) String() string { return kv.key + " = " + cmp.Or(kv.value, no
 func (k *keys) checkWritten(ops operations) error {
 	wrote := func(op *history.Operation) (any, bool) {
 		value, isWritten := writtenBy(op)
-		return keyValue{inputOf(op).Key, value}, isWritten && value != ""
+		return keyValue{keyOf(op), value}, isWritten && value != ""
 	}
 	saw := func(op *history.Operation) []any {
 		if value := outputOf[string](op); value != "" {
-			return []any{keyValue{inputOf(op).Key, value}}
+			return []any{keyValue{keyOf(op), value}}
 		}
 		return nil
 	}
@@ -264,7 +299,7 @@ func onlyWritten(ops operations, wrote func(*history.Operation) (any, bool), saw
 func (k *keys) checkLasting(ops operations, end ending) error {
 	byKey := map[string][]*history.Operation{}
 	for op := range ops {
-		byKey[inputOf(op).Key] = append(byKey[inputOf(op).Key], op)
+		byKey[keyOf(op)] = append(byKey[keyOf(op)], op)
 	}
 	for _, key := range slices.Sorted(maps.Keys(byKey)) {
 		all := byKey[key]
@@ -291,7 +326,7 @@ func (k *keys) checkLasting(ops operations, end ending) error {
 // keyWrite stands for a put, a swap or a delete.
 type keyWrite struct{ op *history.Operation }
 
-func (w keyWrite) String() string { return cmp.Or(inputOf(w.op).Value, "a delete") }
+func (w keyWrite) String() string { return cmp.Or(argumentsOf[keyArguments](w.op).Value, "a delete") }
 
 // mayGiveWay reports whether a key can end with a value after a confirmed write. Some write of that value must not
 // be known to come before the confirmed write. ops are all operations on the key.
@@ -316,7 +351,7 @@ func (k *keys) mayGiveWay(write *history.Operation, final string, ops []*history
 
 func (k *keys) checkOrder(ops operations, linearize linearizer) error {
 	return linearize(linear.Register(func(op *history.Operation) linear.Call {
-		switch in := inputOf(op); op.Function {
+		switch in := argumentsOf[keyArguments](op); op.Function {
 		case getFunction.name:
 			return linear.Read(in.Key, orNil(outputOf[string](op)))
 		case casFunction.name:

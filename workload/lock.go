@@ -8,6 +8,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/hmdsefi/faultline/check"
@@ -38,7 +39,7 @@ type Lock struct {
 }
 
 var (
-	acquireFunction = function{name: "acquire", field: "Lock.Acquire", isWrite: true}
+	acquireFunction = function{name: "acquire", field: "Lock.Acquire", isWrite: true, isContended: true}
 	releaseFunction = function{name: "release", field: "Lock.Release", isWrite: true}
 	holderFunction  = function{name: "holder", field: "Lock.Holder"}
 )
@@ -57,7 +58,7 @@ func (l Lock) addTo(c *cluster) error {
 	}
 	c.lease = l.Lease
 	outline := fmt.Sprint(l.requests, l.Holder != nil)
-	return c.addObject(&lock{Lock: l, cluster: c, keepers: c.parts.Sim.Stream("workload/lease")}, "Lock", outline, acquireFunction, releaseFunction)
+	return c.addObject(&lock{Lock: l, cluster: c, keepers: c.parts.Sim.Stream("workload/lease")}, outline, acquireFunction, releaseFunction)
 }
 
 type lock struct {
@@ -69,11 +70,21 @@ type lock struct {
 	isBusy  bool     // the last Acquire was refused
 }
 
+func (*lock) name() string { return "Lock" }
+
+func (l *lock) checks() []string { return levelChecks(l.cluster.opt.Level) }
+
+func (l *lock) judge(h hearing) verdict { return h.climb(l) }
+
+func (*lock) isRead(op *history.Operation) bool { return op.Function == holderFunction.name }
+
 // hold is the output of Holder, and the state of the lock's model.
 type hold struct {
 	Owner string
 	Token int64 `json:",omitempty"`
 }
+
+func (h hold) values() []string { return strings.Fields(h.Owner) }
 
 func (h hold) String() string {
 	if h.Token == 0 {
@@ -83,12 +94,12 @@ func (h hold) String() string {
 }
 
 func (l *lock) acquire(id string) operation {
-	owner := ownerPrefix + "-" + id
+	owner := unique(ownerPrefix, id)
 	call := func(c Call) (any, error) {
 		token, err := l.Acquire(c, owner)
 		return hold{owner, token}, err
 	}
-	op := operation{object: l, function: acquireFunction, input: input{Value: owner}, call: call}
+	op := operation{object: l, function: acquireFunction, args: element(owner), call: call}
 	if l.Holder != nil {
 		op.readBack = new(l.read())
 	}
@@ -97,7 +108,7 @@ func (l *lock) acquire(id string) operation {
 
 func (l *lock) release(owner string) operation {
 	call := withoutOutput(func(c Call) error { return l.Release(c, owner) })
-	return operation{object: l, function: releaseFunction, input: input{Value: owner}, call: call}
+	return operation{object: l, function: releaseFunction, args: element(owner), call: call}
 }
 
 func (l *lock) read() operation {
@@ -123,7 +134,7 @@ func (l *lock) random(r *rand.Rand, id string) operation {
 func (l *lock) write(r *rand.Rand, id string, isBulk bool) operation {
 	switch isKept := l.keeps(l.holder); {
 	case isBulk, isKept && r.IntN(2) == 0:
-		return l.release(ownerPrefix + "-" + id)
+		return l.release(unique(ownerPrefix, id))
 	case isKept:
 		return l.acquire(id)
 	case l.holder != "":
@@ -137,7 +148,7 @@ func (l *lock) write(r *rand.Rand, id string, isBulk bool) operation {
 }
 
 func (l *lock) learn(op *history.Operation) {
-	owner := inputOf(op).Value
+	owner := elementOf(op)
 	switch isOK := op.Status == history.OK; {
 	case op.Function == acquireFunction.name && isOK:
 		l.holder, l.isBusy = owner, false
@@ -171,15 +182,15 @@ func (l *lock) rehearse(r *rehearsal) error {
 		}
 	}
 	r.succeed(first)
-	expectHolder(first.input.Value, "after that owner has acquired the lock")
-	releaseInVain(ownerPrefix + "-" + r.nextID())
-	r.succeed(l.release(first.input.Value))
+	expectHolder(first.value(), "after that owner has acquired the lock")
+	releaseInVain(unique(ownerPrefix, r.nextID()))
+	r.succeed(l.release(first.value()))
 	expectHolder("", "after a release")
-	releaseInVain(first.input.Value)
-	releaseInVain(ownerPrefix + "-" + r.nextID())
+	releaseInVain(first.value())
+	releaseInVain(unique(ownerPrefix, r.nextID()))
 	r.succeed(second)
-	expectHolder(second.input.Value, "after that owner has acquired the lock")
-	r.succeed(l.release(second.input.Value))
+	expectHolder(second.value(), "after that owner has acquired the lock")
+	r.succeed(l.release(second.value()))
 	return r.mistake
 }
 
@@ -191,7 +202,8 @@ func (l *lock) parts() []part {
 }
 
 // finish releases the lock for every owner that may hold it, and acquires it. It waits for the end of a lease that is kept.
-func (l *lock) finish(a *audit) (err error) {
+func (l *lock) finish(a *audit) verdict {
+	var err error
 	acquire := func() bool {
 		err = a.tryWrite(l.acquire(a.nextID()))
 		return err == nil
@@ -207,17 +219,20 @@ func (l *lock) finish(a *audit) (err error) {
 			return err == nil
 		})
 	}
-	if err == nil {
-		a.simulator(func() { err = l.checkExclusion() })
+	if err != nil {
+		return a.unwritable(err)
 	}
-	return err
+	if a.simulator(func() { err = l.checkExclusion() }); err != nil {
+		return disorder(err)
+	}
+	return verdict{}
 }
 
 // possibleHolders returns the owners that may hold the lock if it keeps its promise, and that are willing to release it.
 func (l *lock) possibleHolders() []string {
 	isHeld := map[string]bool{}
 	for _, op := range l.cluster.operationsOf(l) {
-		if owner := inputOf(op).Value; op.Function == acquireFunction.name && op.Status != history.Fail {
+		if owner := elementOf(op); op.Function == acquireFunction.name && op.Status != history.Fail {
 			isHeld[owner] = true
 		} else if op.Function == releaseFunction.name && op.Status == history.OK && l.cluster.mustLast(op) && !slices.Contains(l.unsure, owner) {
 			delete(isHeld, owner)
@@ -230,7 +245,7 @@ func (l *lock) possibleHolders() []string {
 }
 
 func (l *lock) checkWritten(ops operations) error {
-	wrote := func(op *history.Operation) (any, bool) { return inputOf(op).Value, op.Function == acquireFunction.name }
+	wrote := func(op *history.Operation) (any, bool) { return elementOf(op), op.Function == acquireFunction.name }
 	saw := func(op *history.Operation) []any {
 		if owner := outputOf[hold](op).Owner; owner != "" && op.Function == holderFunction.name {
 			return []any{owner}
@@ -286,7 +301,7 @@ func (l *lock) checkExclusion() error {
 				return check.Hold{Key: "the lock", Owner: h.Owner, Token: h.Token, Lease: l.Lease}, op.Function == acquireFunction.name && isWithin
 			},
 			Released: func(op *history.Operation) (key, owner string, ok bool) {
-				return "the lock", inputOf(op).Value, op.Function == releaseFunction.name
+				return "the lock", elementOf(op), op.Function == releaseFunction.name
 			},
 		}
 		if err := exclusion.Check(ops); err != nil {
@@ -316,7 +331,7 @@ func lockModel(ops operations) linear.Model {
 	return linear.Model{
 		Name: "lock",
 		Call: func(op *history.Operation) (string, any) {
-			owner := cmp.Or(inputOf(op).Value, outputOf[hold](op).Owner)
+			owner := cmp.Or(elementOf(op), outputOf[hold](op).Owner)
 			if owner != "" && !hasHeld[owner] {
 				return "", nil
 			}

@@ -33,13 +33,26 @@ func (l Log) addTo(c *cluster) error {
 	if err := cmp.Or(l.mistake, required(appendFunction, readFunction, l.Append != nil, l.Read != nil)); err != nil {
 		return err
 	}
-	return c.addObject(&log{l}, "Log", l.requests, appendFunction)
+	return c.addObject(&log{l, c}, l.requests, appendFunction)
 }
 
-type log struct{ Log }
+type log struct {
+	Log
+	cluster *cluster
+}
+
+func (*log) name() string { return "Log" }
+
+func (l *log) checks() []string { return levelChecks(l.cluster.opt.Level) }
+
+func (l *log) judge(h hearing) verdict { return h.climb(l) }
+
+func (*log) isRead(op *history.Operation) bool { return op.Function == readFunction.name }
 
 // entries is the output of a read.
 type entries []string
+
+func (e entries) values() []string { return e }
 
 // String shows only the end of a long log.
 func (e entries) String() string {
@@ -51,9 +64,9 @@ func (e entries) String() string {
 }
 
 func (l *log) append(id string) operation {
-	entry := entryPrefix + "-" + id
+	entry := unique(entryPrefix, id)
 	call := withoutOutput(func(c Call) error { return l.Append(c, entry) })
-	return operation{object: l, function: appendFunction, input: input{Value: entry}, call: call, readBack: new(l.read())}
+	return operation{object: l, function: appendFunction, args: element(entry), call: call, readBack: new(l.read())}
 }
 
 func (l *log) read() operation {
@@ -82,7 +95,7 @@ func (l *log) rehearse(r *rehearsal) error {
 		for range appends {
 			op := l.append(r.nextID())
 			r.succeed(op)
-			appended = append(appended, op.input.Value)
+			appended = append(appended, op.value())
 		}
 		want := slices.Clone(appended)
 		r.expect(l.read(), fmt.Sprintf("%q after their appends", want), func(values []string) bool {
@@ -97,12 +110,12 @@ func (l *log) rehearse(r *rehearsal) error {
 
 func (l *log) parts() []part { return []part{partOf(l.read())} }
 
-func (l *log) finish(a *audit) error { return a.insist(l.append) }
+func (l *log) finish(a *audit) verdict { return a.insist(l.append) }
 
 // contents returns the checker for the reads that isChecked selects. It ignores the order of the entries.
-func contents(isChecked func(*history.Operation) bool) check.Set {
+func (l *log) contents(isChecked func(*history.Operation) bool) check.Set {
 	return check.Set{
-		Add: func(op *history.Operation) (any, bool) { return inputOf(op).Value, !isRead(op) },
+		Add: func(op *history.Operation) (any, bool) { return elementOf(op), !l.isRead(op) },
 		Read: func(op *history.Operation) (all []any, ok bool) {
 			if !isChecked(op) {
 				return nil, false
@@ -116,23 +129,23 @@ func contents(isChecked func(*history.Operation) bool) check.Set {
 }
 
 func (l *log) checkWritten(ops operations) error {
-	return contents(isRead).Check(fromTheStart(ops, isRead))
+	return l.contents(l.isRead).Check(fromTheStart(ops, l.isRead))
 }
 
 func (l *log) checkLasting(ops operations, end ending) error {
-	checker := contents(end.isFinal)
+	checker := l.contents(end.isFinal)
 	checker.Excuse = end.excuse
 	return checker.Check(ops)
 }
 
 func (l *log) checkOrder(ops operations, linearize linearizer) error {
-	if err := contents(isRead).Check(ops); err != nil { // it is much faster than a search that finds no order
+	if err := l.contents(l.isRead).Check(ops); err != nil { // it is much faster than a search that finds no order
 		return err
 	}
 	return linearize(linear.Log(func(op *history.Operation) linear.Call {
-		if isRead(op) {
+		if l.isRead(op) {
 			return linear.List("", outputOf[entries](op))
 		}
-		return linear.Append("", inputOf(op).Value, linear.Whatever)
+		return linear.Append("", elementOf(op), linear.Whatever)
 	}), ops)
 }

@@ -89,7 +89,7 @@ func TestWrongFunctionsStopTheTest(t *testing.T) {
 			k.Put = func(workload.Call, string, string) error { return errWrong }
 			return k
 		},
-		`Keys.Get does not return "k0-c0-1" after a put`: func(s *store) workload.Workload {
+		`Keys.Get does not return "k0-c0-1z" after a put`: func(s *store) workload.Workload {
 			k := s.keys()
 			k.Get = func(c workload.Call, key string) (string, error) { return s.keys().Get(c, "/"+key) }
 			return k

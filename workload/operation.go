@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"iter"
 	"math/rand/v2"
-	"strings"
 
 	"github.com/hmdsefi/faultline/history"
 )
@@ -18,6 +17,8 @@ type Workload interface {
 // object is what a workload other than [Admin] works on in one run. Its methods run within the simulator, apart from
 // rehearse and finish, which make calls.
 type object interface {
+	// name is that of the exported type, such as "Keys".
+	name() string
 	// random returns any operation. id differs for each operation of a run, and is like "c2-17".
 	random(r *rand.Rand, id string) operation
 	// write returns an operation that changes the state. isBulk says that it is one of many at once.
@@ -30,14 +31,12 @@ type object interface {
 	// parts returns what the servers must agree on at the end.
 	parts() []part
 	// finish shows that each part can still be changed. It makes the last writes of a run.
-	finish(a *audit) error
+	finish(a *audit) verdict
 
-	// checkWritten checks that reads return only what was written.
-	checkWritten(ops operations) error
-	// checkLasting checks that the final reads have every write that must last.
-	checkLasting(ops operations, end ending) error
-	// checkOrder checks that the operations are linearizable.
-	checkOrder(ops operations, linearize linearizer) error
+	// checks returns the names of the checks that only some workloads have, from the weakest to the strongest.
+	checks() []string
+	// judge returns the weakest promise that the object's history breaks.
+	judge(h hearing) verdict
 }
 
 // operations are a part of the history, in the order of invocation.
@@ -47,7 +46,7 @@ type operations = iter.Seq[*history.Operation]
 type operation struct {
 	object   object // nil for an administrative operation, and for Options.State
 	function function
-	input    input
+	args     arguments // may be nil
 	call     func(Call) (output any, err error)
 	readBack *operation // shows the effect of a write; may be nil
 
@@ -57,41 +56,78 @@ type operation struct {
 	isRight func(values []string) bool
 }
 
+// value returns the unique value that the operation writes.
+func (op operation) value() string { return op.args.values()[0] }
+
 // function is one of the user's functions.
 type function struct {
 	name    string // in the history
 	field   string // in the user's test, such as "Keys.Put"
 	isWrite bool   // its success shows that the system makes progress
 
+	isContended    bool // a healthy server may refuse it because of other clients
 	isAnonymous    bool // it writes no value of its own, see unknown.go
 	changesMembers bool
 }
 
-// input is the input of an operation in the history.
-type input struct {
-	Node  string
-	Key   string `json:",omitempty"`
-	Value string `json:",omitempty"`
-	Old   string `json:",omitempty"`
+// arguments are what an operation passes to its function. Each workload has its own types.
+type arguments interface {
+	fmt.Stringer
+	valued
 }
 
-// String is like "k0 = k0-c2-17 at n1".
+// valued is an input or an output that has unique values.
+type valued interface {
+	values() []string
+}
+
+// input is the input of an operation in the history.
+type input struct {
+	Node string
+	Args arguments `json:",omitempty"`
+}
+
+// String is like "k0 = k0-c2-17z at n1".
 func (in input) String() string {
-	switch {
-	case in.Old != "":
-		return fmt.Sprintf("%s = %s if it is %s, at %s", in.Key, in.Value, in.Old, in.Node)
-	case in.Key != "" && in.Value != "":
-		return fmt.Sprintf("%s = %s at %s", in.Key, in.Value, in.Node)
-	case in.Key != "" || in.Value != "":
-		return fmt.Sprintf("%s at %s", in.Key+in.Value, in.Node)
+	if in.Args == nil {
+		return "at " + in.Node
 	}
-	return "at " + in.Node
+	return fmt.Sprintf("%v at %s", in.Args, in.Node)
 }
 
 func inputOf(op *history.Operation) input {
 	in, _ := op.Input.(input)
 	return in
 }
+
+// argumentsOf returns the arguments of an operation, or the zero value if they have another type.
+func argumentsOf[T arguments](op *history.Operation) T {
+	args, _ := inputOf(op).Args.(T)
+	return args
+}
+
+// valuesIn returns the unique values that an operation has sent.
+func valuesIn(op *history.Operation) []string {
+	if args := inputOf(op).Args; args != nil {
+		return args.values()
+	}
+	return nil
+}
+
+// unique returns a value that no other operation writes. Its last letter keeps it from being the beginning of another value.
+func unique(prefix, id string) string { return prefix + "-" + id + valueEnd }
+
+const valueEnd = "z"
+
+// element is a unique value that is the only argument of a function, such as an entry of a log.
+type element string
+
+func (e element) String() string { return string(e) }
+
+func (e element) values() []string { return []string{string(e)} }
+
+// elementOf returns the [element] that an operation has sent, or "".
+func elementOf(op *history.Operation) string { return string(argumentsOf[element](op)) }
 
 // outputOf returns the output of an operation. It is the zero value unless the operation has succeeded.
 func outputOf[T any](op *history.Operation) T {
@@ -104,10 +140,8 @@ func valuesOf(output any) []string {
 	switch o := output.(type) {
 	case nil, empty:
 		return nil
-	case entries:
-		return o
-	case hold:
-		return strings.Fields(o.Owner)
+	case valued:
+		return o.values()
 	}
 	return []string{fmt.Sprint(output)}
 }

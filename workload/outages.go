@@ -199,7 +199,7 @@ func drawSize(draws *kernel.Seq, most int64) int {
 
 // noteWrite takes a write that has ended. The first confirmed write of a period shows that the others have taken over.
 // o is nil in the rehearsal.
-func (o *outages) noteWrite(op result) {
+func (o *outages) noteWrite(f function, op result) {
 	if o == nil || o.now() >= o.quiet() {
 		return
 	}
@@ -207,7 +207,7 @@ func (o *outages) noteWrite(op result) {
 	if at < 0 { // a redirect has named another host
 		at = max(slices.Index(o.refuses, false), 0)
 	}
-	if op.Function != acquireFunction.name { // a lock that is held is refused too
+	if !f.isContended {
 		o.refuses[at] = op.Status == history.Fail || op.isIdle
 	}
 	if op.Status != history.OK {

@@ -37,7 +37,7 @@ func (q Queue) addTo(c *cluster) error {
 	if err := cmp.Or(q.mistake, required(enqueueFunction, dequeueFunction, q.Put != nil, q.Take != nil)); err != nil {
 		return err
 	}
-	return c.addObject(&queue{Queue: q, cluster: c, taken: map[string]bool{}}, "Queue", q.requests, enqueueFunction)
+	return c.addObject(&queue{Queue: q, cluster: c, taken: map[string]bool{}}, q.requests, enqueueFunction)
 }
 
 type queue struct {
@@ -48,10 +48,18 @@ type queue struct {
 	substitutes int // the confirmed puts of drains
 }
 
+func (*queue) name() string { return "Queue" }
+
+func (q *queue) checks() []string { return levelChecks(q.cluster.opt.Level) }
+
+func (q *queue) judge(h hearing) verdict { return h.climb(q) }
+
+func (*queue) isRead(op *history.Operation) bool { return isTake(op) && op.Output == nothing }
+
 func (q *queue) put(id string) operation {
-	item := itemPrefix + "-" + id
+	item := unique(itemPrefix, id)
 	call := withoutOutput(func(c Call) error { return q.Put(c, item) })
-	return operation{object: q, function: enqueueFunction, input: input{Value: item}, call: call}
+	return operation{object: q, function: enqueueFunction, args: element(item), call: call}
 }
 
 func (q *queue) take(id string) operation {
@@ -85,7 +93,7 @@ func (q *queue) rehearse(r *rehearsal) error {
 	first, second := q.put(r.nextID()), q.put(r.nextID())
 	r.succeed(first)
 	r.succeed(second)
-	left := []string{first.input.Value, second.input.Value}
+	left := []string{first.value(), second.value()}
 	for range len(left) {
 		want := slices.Clone(left)
 		if r.opt.Level != Eventual {
@@ -125,14 +133,14 @@ func (q *queue) drain(v *visit) (taken any, err error) {
 	return nil, errNeverEmpty
 }
 
-func (q *queue) finish(a *audit) error { return a.insist(q.put) }
+func (q *queue) finish(a *audit) verdict { return a.insist(q.put) }
 
 func isTake(op *history.Operation) bool { return op.Function == dequeueFunction.name }
 
 // deliveries returns the checker that ignores the order, and lets an item be taken more than once.
 func deliveries() check.Queue {
 	return check.Queue{
-		Put: func(op *history.Operation) (any, bool) { return inputOf(op).Value, !isTake(op) },
+		Put: func(op *history.Operation) (any, bool) { return elementOf(op), !isTake(op) },
 		Take: func(op *history.Operation) ([]any, bool) {
 			if item := outputOf[string](op); item != "" {
 				return []any{item}, true
@@ -159,7 +167,7 @@ func (q *queue) withoutVainTakes(ops operations) operations {
 	for op := range ops {
 		if kind, isIdle := q.cluster.idleErrors[op]; isIdle && !isTake(op) {
 			vain[kind]++
-			effective[kind] = effective[kind] || q.taken[inputOf(op).Value]
+			effective[kind] = effective[kind] || q.taken[elementOf(op)]
 		}
 	}
 	return slices.Values(slices.DeleteFunc(slices.Collect(ops), func(op *history.Operation) bool {
@@ -178,6 +186,6 @@ func (q *queue) checkOrder(ops operations, linearize linearizer) error {
 		if isTake(op) {
 			return linear.Dequeue("", orNil(outputOf[string](op)))
 		}
-		return linear.Enqueue("", inputOf(op).Value)
+		return linear.Enqueue("", elementOf(op))
 	}), ops)
 }

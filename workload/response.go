@@ -11,7 +11,7 @@ import (
 
 // The patterns of the values that workloads write, and of counts.
 const (
-	valuePattern  = `(?:[kb]\d+|` + entryPrefix + `|` + itemPrefix + `|` + ownerPrefix + `)-c\d+(?:-\d+)+`
+	valuePattern  = `(?:[kb]\d+|` + entryPrefix + `|` + itemPrefix + `|` + ownerPrefix + `)-c\d+(?:-\d+)+` + valueEnd
 	numberPattern = `-?\d+`
 )
 

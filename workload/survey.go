@@ -89,6 +89,7 @@ type survey struct {
 // row has the latest visits for one part.
 type row struct {
 	part
+	object    object            // nil for Options.State
 	visits    map[string]*visit // by the name of the server
 	isSettled bool              // the servers have agreed on it
 }
@@ -98,7 +99,7 @@ func (c *caller) newSurvey(objects ...object) *survey {
 	c.simulator(func() {
 		for _, o := range objects {
 			for _, p := range o.parts() {
-				s.add(p)
+				s.add(o, p)
 			}
 		}
 	})
@@ -109,7 +110,7 @@ func (c *caller) newSurvey(objects ...object) *survey {
 func (c *caller) newWriteSurvey() *survey {
 	s := &survey{caller: c, calls: "writes", manners: &c.lessons.writes}
 	for _, o := range c.objects {
-		s.add(part{read: func(v *visit) (any, error) {
+		s.add(o, part{read: func(v *visit) (any, error) {
 			var op operation
 			c.simulator(func() { op = o.write(rand.New(rand.NewPCG(1, 1)), c.nextID(), true) })
 			return nil, v.call(op).err
@@ -118,7 +119,9 @@ func (c *caller) newWriteSurvey() *survey {
 	return s
 }
 
-func (s *survey) add(p part) { s.rows = append(s.rows, &row{part: p, visits: map[string]*visit{}}) }
+func (s *survey) add(o object, p part) {
+	s.rows = append(s.rows, &row{part: p, object: o, visits: map[string]*visit{}})
+}
 
 // addDigest adds Options.State, if the test has it.
 func (s *survey) addDigest() {
@@ -130,7 +133,7 @@ func (s *survey) addDigest() {
 		call:     func(at Call) (any, error) { return s.opt.State(at) },
 	})
 	digest.isDigest = true
-	s.add(digest)
+	s.add(nil, digest)
 }
 
 // ask visits the servers that have not shown a part yet. It reports whether any of them now has. isBusy selects the failures that
