@@ -29,7 +29,7 @@ type Options struct {
 	// a full second, minute or hour, or midnight UTC. The command faultline test sets it.
 	VaryStart bool
 	// Seeds is the number of seeds, which then all run in the test's own process. 0 means as many as fit into the
-	// budget, which FAULTLINE_BUDGET sets; see docs/budget.md. Under go test -short, 0 means 5.
+	// budget, which FAULTLINE_BUDGET sets; see docs/ci.md. Under go test -short, 0 means 5.
 	Seeds int
 	// Preemptions makes [TestWith] run all schedules with up to that many preemptions, and fail if that is not
 	// possible. 0 means as many as the budget of work allows. [Run] rejects it.

@@ -10,7 +10,7 @@
 //	})
 //
 // A step changes something, and a read shows the state. The search makes many runs with races and
-// faults. Three rules judge each run, and docs/scenarios.md explains them:
+// faults. Three rules judge each run, and docs/passes.md explains them:
 //
 //  1. Some serial run explains what the client saw.
 //  2. Everything ends, and the service recovers without help.
@@ -18,7 +18,7 @@
 //
 // Correct services bend these rules in known ways, such as with a cache that expires. With
 // go test -v, a pass names each tolerance that it has needed. It also lists the fields that vary
-// between serial runs, and the steps that no read can see. docs/scenarios.md has the limits of a pass.
+// between serial runs, and the steps that no read can see. docs/passes.md has the limits of a pass.
 //
 // Steps and reads are requests of [Scenario.HTTP], or Go functions such as calls of a gRPC client.
 // Both get the same verdict. A [Stream] adds a subscriber, whose events count as a read.

@@ -69,7 +69,7 @@ func TestLanesSelectTestsThatExist(t *testing.T) {
 }
 
 func TestLanesSetOnlyListedVariables(t *testing.T) {
-	listed := readAll(t, "HACKING.md") + readAll(t, "docs/measurements.md")
+	listed := readAll(t, "HACKING.md") + readAll(t, "BENCHMARKS.md") + readAll(t, "docs/measurements.md")
 	turnsNoTestOn := regexp.MustCompile(`^(FAULTLINE_\w+|C?GO\w+|PATH)$`)
 	for _, command := range goTest.FindAllStringSubmatch(readAll(t, ".ci/run"), -1) {
 		for setting := range strings.FieldsSeq(command[1]) {

@@ -13,7 +13,7 @@
 // message, or fails where [faultline.ContinueSimulated] would, such as in CI. The server is private:
 // it has a temporary directory, reads no option file, and ends with the test.
 //
-// The guide docs/mysql.md has an example, the faults and the limits.
+// The guide docs/databases.md has an example, the faults and the limits.
 package mysql
 
 import (
@@ -84,7 +84,7 @@ func (o Options) sources() sqlnode.Sources {
 
 // A database's node has these points, for the triggers of scripted faults. Only transactions that
 // have written reach them. That includes single statements, and the implicit commit before DDL.
-// Some writes reach only AfterCommit; docs/mysql.md lists them.
+// Some writes reach only AfterCommit; docs/databases.md lists them.
 const (
 	// BeforeCommit is reached when a transaction is about to commit. If a fault ends its connection
 	// there, the transaction rolls back.

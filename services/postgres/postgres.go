@@ -13,7 +13,7 @@
 // message, or fails where [faultline.ContinueSimulated] would, such as in CI. The server is private: it has
 // a temporary directory and a Unix socket of its own, and it ends with the test.
 //
-// The guide docs/postgres.md has an example, the faults and the limits.
+// The guide docs/databases.md has an example, the faults and the limits.
 package postgres
 
 import (
@@ -51,7 +51,7 @@ type Options struct {
 	// their names. The layouts of Flyway and Prisma work too. Down migrations are left out, and so are the down sections
 	// of goose, dbmate, sql-migrate and tern. No table of versions is created: use Migrate if the program needs it.
 	// A file is one transaction, unless it has the no-transaction marker of such a tool or is written for psql.
-	// docs/databases.md has the exact rules.
+	// docs/databases.md lists the layouts.
 	Migrations string
 	// Migrate runs the program's own migration code. url is a connection URL for the superuser postgres.
 	// It must not store the real time or random values, or seeds differ between processes. A closure that

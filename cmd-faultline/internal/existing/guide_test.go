@@ -15,7 +15,7 @@ func TestDatabaseGuide(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	blocks := regexp.MustCompile("(?s)```text\n(.*?)```.*?```go\n(.*?)```").FindSubmatch(page)
+	blocks := regexp.MustCompile("(?s)```text\n(--- FAIL: TestDeposits.*?)```.*?```go\n(.*?)```").FindSubmatch(page)
 	if blocks == nil {
 		t.Fatal("the page has no failure with a fix")
 	}

@@ -71,175 +71,176 @@ const (
 
 const adviceOnDeadlines = "unless that is intended, exempt the stream from deadlines such as http.Server.WriteTimeout"
 
-// tolerances is the table of all tolerances. A test keeps the manual's table equal to it.
+// tolerances is the table of all tolerances. Each row says what a correct service may do, and why. The manual links here.
 var tolerances = [...]struct {
-	what, reason string
-	severity     Severity
-	format       string
+	severity Severity
+	format   string
 }{
 	// Responses
 	askedToRetry: {
-		what: "A request in a race is told to try later, gets an error of unknown class, or gets " +
-			"another refusal than in some order.",
-		reason:   "The client can try again, or is refused anyway.",
+		// A request in a race is told to try later, gets an error of unknown class, or gets another refusal than in
+		// some order.
+		// Why: The client can try again, or is refused anyway.
 		severity: Note,
 		format:   "%s can get %s, and the state is right",
 	},
 	bothSucceed: {
-		what:     "Both steps of a race succeed, although each order refuses one, and the state fits both orders.",
-		reason:   "Two deletions of one item do no harm.",
+		// Both steps of a race succeed, although each order refuses one, and the state fits both orders.
+		// Why: Two deletions of one item do no harm.
 		severity: Note,
 		format: "%s can both succeed, unlike in either order, and the state is right; if only one may " +
 			"succeed, use Once or Refused",
 	},
 	laterState: {
-		what:     "The response to a racing step differs from both orders, but has neither foreign data nor an unstored ID.",
-		reason:   "Handlers reread after their commit.",
+		// The response to a racing step differs from both orders, but has neither foreign data nor an unstored ID.
+		// Why: Handlers reread after their commit.
 		severity: Note,
 		format:   "%v can differ from both orders of %s; that counts as a later state",
 	},
 	mixedOrders: {
-		what:     "Each response of a race fits an order, but no order fits both responses. For example, two increments return the same count.",
-		reason:   "Handlers read outside of their transaction. `Save` demands that two values differ.",
+		// Each response of a race fits an order, but no order fits both responses. For example, two increments return
+		// the same count.
+		// Why: Handlers read outside of their transaction. Save demands that two values differ.
 		severity: Note,
 		format:   "%s can get the responses of two different orders; if a value must be unique, Save it",
 	},
 	refusedBeforeJob: {
-		what:     "A step is refused in both orders with a job.",
-		reason:   "The step has expired before the job is due.",
+		// A step is refused in both orders with a job.
+		// Why: The step has expired before the job is due.
 		severity: Note,
 		format:   "%s may be no real race, because the step gets %s by the time that the job runs",
 	},
 	deadlineHasPassed: {
-		what:     "A step ends differently after a fault, as it does when it comes late.",
-		reason:   "Codes, holds and bans expire.",
+		// A step ends differently after a fault, as it does when it comes late.
+		// Why: Codes, holds and bans expire.
 		severity: Note,
 		format:   "%s gets another response after a while, also without faults",
 	},
 	spoiledPreparation: {
-		what:     "A fault leaves a `Prepare` step half done.",
-		reason:   "The test has excluded that step.",
+		// A fault leaves a Prepare step half done.
+		// Why: The test has excluded that step.
 		severity: Note,
 		format:   "a fault has spoiled the preparation %s, so the later states were not checked",
 	},
 	needsFailedJob: {
-		what:     "A step keeps failing after a value of `Allow`.",
-		reason:   "The step may need the job that has failed.",
+		// A step keeps failing after a value of Allow.
+		// Why: The step may need the job that has failed.
 		severity: Note,
 		format:   "%s can keep failing after a value that Allow permits",
 	},
 	lostResponse: {
-		what:     "A read needs a value from a lost response.",
-		reason:   "The client cannot send that read.",
+		// A read needs a value from a lost response.
+		// Why: The client cannot send that read.
 		severity: Note,
 		format:   "%s could not be read after %s had lost its response",
 	},
 
 	// Single reads
 	backgroundStage: {
-		what:     "A read during background work shows a state in between.",
-		reason:   "Background work is not atomic.",
+		// A read during background work shows a state in between.
+		// Why: Background work is not atomic.
 		severity: Note,
 		format:   "%s can show a stage of the background work of %s",
 	},
 	readSkew: {
-		what:     "A step overtakes a read, and the response mixes both states.",
-		reason:   "A list and its total often come from two queries.",
+		// A step overtakes a read, and the response mixes both states.
+		// Why: A list and its total often come from two queries.
 		severity: Note,
 		format:   "%s can mix the states before and after %s, if that step overtakes it",
 	},
 	stageOfStep: {
-		what: "During a step, a field has a third value that is neither another amount nor a " +
-			"fragment of the old or the new value.",
-		reason:   "A program stores a status so that clients see it.",
+		// During a step, a field has a third value that is neither another amount nor a fragment of the old or the new
+		// value.
+		// Why: A program stores a status so that clients see it.
 		severity: Warning,
 		format:   "%v can be %q while %s runs; that counts as a stage of the step",
 	},
 	partlyRemoved: {
-		what:     "A read shows a part of what a step is removing.",
-		reason:   "Those items are about to disappear.",
+		// A read shows a part of what a step is removing.
+		// Why: Those items are about to disappear.
 		severity: Warning,
 		format:   "%s can show a part of what %s is removing",
 	},
 	emptyCollection: {
-		what:     "A read gets a server error before a step. During that step it finds no item, or an empty list.",
-		reason:   "The first write often creates its table or its directory.",
+		// A read gets a server error before a step. During that step it finds no item, or an empty list.
+		// Why: The first write often creates its table or its directory.
 		severity: Note,
 		format:   "%s can find nothing while %s runs, and gets a server error before that step",
 	},
 	fallback: {
-		what:     "A fault makes a read succeed with a wrong response. After a cut response, the read says so, or gives the same response when that call fails outright.",
-		reason:   "That may be a fallback.",
+		// A fault makes a read succeed with a wrong response. After a cut response, the read says so, or gives the
+		// same response when that call fails outright.
+		// Why: That may be a fallback.
 		severity: Warning,
 		format:   "a fault can make %s succeed with a wrong response: %v",
 	},
 
 	// States
 	repairedByRetry: {
-		what:     "A failed step is half done until its retry.",
-		reason:   "The client was told of the failure.",
+		// A failed step is half done until its retry.
+		// Why: The client was told of the failure.
 		severity: Note,
 		format:   "%s can fail half done, and a retry repairs that",
 	},
 	repairedByJob: {
-		what:     "A race with a job is wrong until the job's next run.",
-		reason:   "A job may leave work to its next run.",
+		// A race with a job is wrong until the job's next run.
+		// Why: A job may leave work to its next run.
 		severity: Warning,
 		format:   "%s can end like neither of their orders, until the job runs again",
 	},
 	jobSkipsARun: {
-		what:     "A failed call of a rare job changes the state, and repeats no item.",
-		reason:   "A daily report may skip a run, or send an alert.",
+		// A failed call of a rare job changes the state, and repeats no item.
+		// Why: A daily report may skip a run, or send an alert.
 		severity: Warning,
 		format:   "an interrupted job changes the state, even after that job's next run: %v",
 	},
 	staleUntilExpiry: {
-		what:     "A cache is stale after a step, for up to an hour.",
-		reason:   "That is what a time to live is for.",
+		// A cache is stale after a step, for up to an hour.
+		// Why: That is what a time to live is for.
 		severity: Note,
 		format:   "%v is stale after %s until its cache expires, within %v",
 	},
 	wrongUntilExpiry: {
-		what:     "A race or a fault in a read leaves a wrong value, for up to an hour.",
-		reason:   "Many caches rely on their expiry for that.",
+		// A race or a fault in a read leaves a wrong value, for up to an hour.
+		// Why: Many caches rely on their expiry for that.
 		severity: Warning,
 		format:   "%v is wrong after %s, until a cache expires",
 	},
 	variesWithoutFaults: {
-		what:     "A field differs, as it does between further reference runs.",
-		reason:   "The field is random.",
+		// A field differs, as it does between further reference runs.
+		// Why: The field is random.
 		severity: Note,
 		format:   "%v was not always compared, because it can vary without faults",
 	},
 	overtakesBackgroundWork: {
-		what:     "A step overtakes the background work of the step before it.",
-		reason:   "A serial run without pauses ends alike.",
+		// A step overtakes the background work of the step before it.
+		// Why: A serial run without pauses ends alike.
 		severity: Warning,
 		format: "%v differs if a step overtakes the background work of an earlier step; that counts " +
 			"as right, because the steps came one at a time",
 	},
 	changesEarly: {
-		what:     "A slow job ends much earlier than usual.",
-		reason:   "A worker may run at each start.",
+		// A slow job ends much earlier than usual.
+		// Why: A worker may run at each start.
 		severity: Warning,
 		format: "%v can change much earlier than without faults and restarts; that is right for a " +
 			"job, and wrong for a deadline",
 	},
 	cleansUpAtStart: {
-		what:     "A restart long after a fault changes the state, as it does without that fault.",
-		reason:   "A start may clean up old items.",
+		// A restart long after a fault changes the state, as it does without that fault.
+		// Why: A start may clean up old items.
 		severity: Warning,
 		format:   "a restart some minutes after %s changes the state; that is right only if a start cleans up old items",
 	},
 	timeMovesAtRestart: {
-		what:     "A restart changes a time that a step has set.",
-		reason:   "A start may refresh or reschedule its items.",
+		// A restart changes a time that a step has set.
+		// Why: A start may refresh or reschedule its items.
 		severity: Warning,
 		format:   "a restart changes the time %v; store it, or Ignore it if that is intended",
 	},
 	fileError: {
-		what:     "A file error does other harm than a runtime error or a hang.",
-		reason:   "Few services promise to survive a failing disk. `fault.BadCalls()` makes that promise.",
+		// A file error does other harm than a runtime error or a hang.
+		// Why: Few services promise to survive a failing disk. fault.BadCalls() makes that promise.
 		severity: Warning,
 		format: "the service mishandles an error of a file operation: %[2]s; add fault.BadCalls() to " +
 			"World.Faults to get each such error as a finding",
@@ -247,129 +248,129 @@ var tolerances = [...]struct {
 
 	// Recovery and resources
 	lateRecovery: {
-		what:     "The service needs up to an hour to recover from a fault.",
-		reason:   "A lease has to end first.",
+		// The service needs up to an hour to recover from a fault.
+		// Why: A lease has to end first.
 		severity: Note,
 		format:   "the service can recover late: after a fault, it takes more than %v until %s",
 	},
 	circuitBreaker: {
-		what:     "A read keeps failing for a while after a fault in it.",
-		reason:   "That may be a circuit breaker.",
+		// A read keeps failing for a while after a fault in it.
+		// Why: That may be a circuit breaker.
 		severity: Warning,
 		format:   "%s keeps failing for a while after %s; that is right for a circuit breaker",
 	},
 	unfinishedJob: {
-		what:     "A job waits, and something may yet end that wait.",
-		reason:   "A rate limiter waits until its token is taken.",
+		// A job waits, and something may yet end that wait.
+		// Why: A rate limiter waits until its token is taken.
 		severity: Warning,
 		format:   "%s has not come back to its timer; %s",
 	},
 	quota: {
-		what:     "Long after many repeats, a request is rate limited, or is turned away as its first repeat is.",
-		reason:   "That may be a quota.",
+		// Long after many repeats, a request is rate limited, or is turned away as its first repeat is.
+		// Why: That may be a quota.
 		severity: Warning,
 		format: "%s keeps getting %s long after many requests; that is right for a quota, and wrong " +
 			"for a slot that is never freed",
 	},
 	starvesUntilTimeout: {
-		what:     "A burst times out, and each copy needs two connections.",
-		reason:   "A service may shed load.",
+		// A burst times out, and each copy needs two connections.
+		// Why: A service may shed load.
 		severity: Warning,
 		format:   "%s holds two connections at once, and times out %s; let it use the connection that it has",
 	},
 	unconfirmedLeak: {
-		what:     "A resource stays taken after a fault, but repeats of that fault take no more.",
-		reason:   "A program may keep one connection on purpose.",
+		// A resource stays taken after a fault, but repeats of that fault take no more.
+		// Why: A program may keep one connection on purpose.
 		severity: Warning,
 		format:   "%s still holds %s long after a failed call; check that its error path releases it",
 	},
 
 	// Shutdowns and streams
 	turnedAwayAtShutdown: {
-		what: "During a shutdown, a request is told to try later, gets an error of unknown class, or loses its " +
-			"connection before its handler has begun.",
-		reason:   "The client can try another replica.",
+		// During a shutdown, a request is told to try later, gets an error of unknown class, or loses its connection
+		// before its handler has begun.
+		// Why: The client can try another replica.
 		severity: Note,
 		format:   "%s can get %s during a shutdown",
 	},
 	eventsAroundBreak: {
-		what:     "Events are lost or repeated around a fault or a broken connection.",
-		reason:   "Few streams promise more.",
+		// Events are lost or repeated around a fault or a broken connection.
+		// Why: Few streams promise more.
 		severity: Note,
 		format:   "the events of %s were not compared around faults and broken connections",
 	},
 	eventBesideSnapshot: {
-		what:     "A client that subscribes during a step gets an extra event.",
-		reason:   "A service that subscribes before it takes its snapshot sends that change twice.",
+		// A client that subscribes during a step gets an extra event.
+		// Why: A service that subscribes before it takes its snapshot sends that change twice.
 		severity: Warning,
 		format:   "%s can send a change twice to a client that subscribes during it; check that clients expect that",
 	},
 	waitsForSubscriber: {
-		what:     "A subscriber that stops reading delays other clients, for less than `QuietFor` in all.",
-		reason:   "A service may wait briefly before it drops a subscriber.",
+		// A subscriber that stops reading delays other clients, for less than QuietFor in all.
+		// Why: A service may wait briefly before it drops a subscriber.
 		severity: Warning,
 		format:   "a subscriber of %s that stops reading delays %s for a while; give each subscriber a queue",
 	},
 	subscriptionExpires: {
-		what:     "A subscriber that has been idle gets no event for a step.",
-		reason:   "The subscription or the step's item may expire.",
+		// A subscriber that has been idle gets no event for a step.
+		// Why: The subscription or the step's item may expire.
 		severity: Warning,
 		format:   "a subscriber of %s that has been idle for %v gets no event for %s; " + adviceOnDeadlines,
 	},
 	streamBreaks: {
-		what:     "The connection of an idle subscriber ends with an error.",
-		reason:   "A service may limit the age of its connections.",
+		// The connection of an idle subscriber ends with an error.
+		// Why: A service may limit the age of its connections.
 		severity: Warning,
 		format:   "the connection of an idle subscriber of %s breaks within %v, with %v; " + adviceOnDeadlines,
 	},
 	lateStepFails: {
-		what:     "After a subscriber has been idle, a step gets a server error, or gets a response only when it is repeated.",
-		reason:   "The step's item or a pooled connection may have expired.",
+		// After a subscriber has been idle, a step gets a server error, or gets a response only when it is repeated.
+		// Why: The step's item or a pooled connection may have expired.
 		severity: Warning,
 		format:   "%s fails after a subscriber of %s has been idle for %v, with %v; look for something that expires in that time",
 	},
 
 	// Upgrades
 	exitsDuringUpgrade: {
-		what:     "A process exits once during an upgrade, and no other replica is the cause.",
-		reason:   "Its supervisor starts it again.",
+		// A process exits once during an upgrade, and no other replica is the cause.
+		// Why: Its supervisor starts it again.
 		severity: Warning,
 		format:   "%s exits during the upgrade from %s, and becomes ready only after a restart",
 	},
 	migratesInBackground: {
-		what:     "The data is wrong for up to 90 seconds after an upgrade.",
-		reason:   "A migration may run in the background.",
+		// The data is wrong for up to 90 seconds after an upgrade.
+		// Why: A migration may run in the background.
 		severity: Warning,
 		format:   "%s; the service is ready by then, and repairs that only later",
 	},
 	releaseFailsAlone: {
-		what:     "A release fails the steps of an upgrade by itself.",
-		reason:   "There is no reference for the data.",
+		// A release fails the steps of an upgrade by itself.
+		// Why: There is no reference for the data.
 		severity: Warning,
 		format: "only the start is checked of the upgrade after %s, because a release fails these " +
 			"steps and a restart by itself",
 	},
 	oldReleaseIgnoresInput: {
-		what:     "A new step fails on data that the old release has made.",
-		reason:   "The old release has dropped a value that it did not know.",
+		// A new step fails on data that the old release has made.
+		// Why: The old release has dropped a value that it did not know.
 		severity: Warning,
 		format:   "%s gets %v after some upgrades; that counts as right, because %s has ignored a part of an earlier step",
 	},
 	newField: {
-		what:     "A field that only the new release has differs from a fresh install.",
-		reason:   "Old rows get a default.",
+		// A field that only the new release has differs from a fresh install.
+		// Why: Old rows get a default.
 		severity: Note,
 		format:   "%v is new since %s, and differs between an upgrade and a fresh install",
 	},
 	renumbered: {
-		what:     "New items get other IDs after an upgrade.",
-		reason:   "A migration that rebuilds a table moves its counter.",
+		// New items get other IDs after an upgrade.
+		// Why: A migration that rebuilds a table moves its counter.
 		severity: Warning,
 		format:   "new items get other IDs after the upgrade from %s than in a fresh install: %v",
 	},
 	unknownToOldRelease: {
-		what:     "An old replica shows other data after a step that only the new release has.",
-		reason:   "No run of the old release has that data. Its reads must still succeed.",
+		// An old replica shows other data after a step that only the new release has.
+		// Why: No run of the old release has that data. Its reads must still succeed.
 		severity: Note,
 		format:   "the data on the old replicas is not compared after %s, because %s lacks that step",
 	},

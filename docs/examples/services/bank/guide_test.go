@@ -6,4 +6,4 @@ import (
 	"github.com/hmdsefi/faultline/docs/examples/services/internal/guidetest"
 )
 
-func TestGuide(t *testing.T) { guidetest.Follow(t, "postgres.md") }
+func TestGuide(t *testing.T) { guidetest.Follow(t, "BANK_BUG=") }

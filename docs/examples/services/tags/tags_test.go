@@ -45,4 +45,4 @@ func TestFirstStartIsReused(t *testing.T) {
 	}
 }
 
-func TestGuide(t *testing.T) { guidetest.Follow(t, "mysql.md") }
+func TestGuide(t *testing.T) { guidetest.Follow(t, "TAGS_BUG=") }

@@ -9,16 +9,16 @@ import (
 	"testing"
 )
 
-// Follow runs the command in a page of the manual. The command must fail, and print what the page quotes.
-func Follow(t *testing.T, name string) {
+// Follow runs the command of docs/databases.md that begins with start. The command must fail, and print what the page quotes.
+func Follow(t *testing.T, start string) {
 	if os.Getenv("END_TO_END") == "" {
 		t.Skip("set END_TO_END=1")
 	}
-	page, err := os.ReadFile("../../../" + name)
+	page, err := os.ReadFile("../../../databases.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	example := regexp.MustCompile("(?s)```sh\n(.*?)```\\s*```text\n(.*?)```").FindStringSubmatch(string(page))
+	example := regexp.MustCompile("(?s)```sh\n(" + regexp.QuoteMeta(start) + ".*?)```\\s*```text\n(.*?)```").FindStringSubmatch(string(page))
 	if example == nil {
 		t.Fatal("the guide has no command with its output")
 	}
