@@ -65,8 +65,8 @@ func (m *Model) limitsOfMarks() []string {
 		}
 	}
 	return NonEmpty(
-		ListOf("a step counts as failed if its response has other values for these marks", marked),
-		ListOf("an error in the body counts as a success for these steps, because their JSON has no mark", unmarked),
+		ListOf("a step counts as failed if its response has other values for these fields", marked),
+		ListOf("an error in the body counts as a success for these steps, because no field shows a success", unmarked),
 	)
 }
 

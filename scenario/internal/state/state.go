@@ -1,5 +1,9 @@
 // Package state compares what the reads of a scenario answer. A [Mask] learns from runs without faults which fields
 // vary by themselves, and leaves them out.
+//
+// Lists, the lines of a text and the blocks of a page are compared without their order. A row of a table keeps its
+// order, and each of its cells is a field. So is each number or time in a text, which the words before it name.
+// IDs may have gaps, but no two items may share an ID.
 package state
 
 import "time"

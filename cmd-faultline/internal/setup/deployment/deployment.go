@@ -1,5 +1,14 @@
 // Package deployment reads how an application is deployed: from its compose file, its Dockerfiles and their scripts, or
 // its main packages. It makes dry runs of them, and builds nothing.
+//
+// The first source that has a program of the module wins:
+//
+//  1. The command line that the user has given.
+//  2. The compose file that the user has named, or the file that docker compose takes, with its override file.
+//  3. Another compose file of the repository. It also wins if the default file has a dependency that faultline lacks.
+//  4. The Dockerfile in the root of the module, or else the module's other Dockerfiles.
+//  5. Every main package, without arguments. Directories such as examples and tools are skipped, because building
+//     them takes long.
 package deployment
 
 import (
