@@ -5,5 +5,5 @@
 // [WantNotices]. A test binary answers with a [Message] in its output, or with a line of JSON in a
 // file: a [Result] for each run, and a [Report] for each test of faultline test.
 //
-// docs/architecture.md shows the processes.
+// ARCHITECTURE.md shows the processes.
 package protocol
