@@ -68,6 +68,10 @@ func (a *audit) run() {
 	}
 	a.deadline = a.now() + a.bound()
 	found := a.settle()
+	if found.err == nil && a.repeatOldWrites() {
+		a.deadline = a.now() + a.bound()
+		found = a.settle()
+	}
 	if found.err == nil && a.mustServe() {
 		a.deadline = a.now() + a.bound()
 		found = a.writeAgain()

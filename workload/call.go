@@ -19,6 +19,8 @@ type Call struct {
 	Node string
 	// Timeout is how long the function may wait for its response.
 	Timeout time.Duration
+	// RequestID identifies the request, see [Deduplicated]. It consists of letters, digits and hyphens.
+	RequestID string
 	// Client is the client that calls. With callback nodes, use its methods Send and Await.
 	Client *faultline.Client
 

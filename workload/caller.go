@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"strconv"
 	"sync"
 	"time"
 
@@ -67,7 +68,23 @@ func (c *caller) nextID() string {
 }
 
 // call makes an operation at a server. round is the round of the client's loop, or 0 outside of a loop.
-func (c *caller) call(round int, op operation, node string) (r result) {
+// If other operations follow it, as pages do, the result is that of the last one.
+func (c *caller) call(round int, op operation, node string) result {
+	for {
+		r := c.callOnce(round, op, node)
+		var next *operation
+		if r.err == nil && op.then != nil {
+			c.simulator(func() { next = op.then(r.Operation) })
+		}
+		if next == nil {
+			return r
+		}
+		next.isRight = op.isRight
+		op = *next
+	}
+}
+
+func (c *caller) callOnce(round int, op operation, node string) (r result) {
 	in := input{node, op.args}
 	var recorded clients.Op
 	var before activity
@@ -76,11 +93,11 @@ func (c *caller) call(round int, op operation, node string) (r result) {
 		r.Operation = recorded.Record()
 		c.waitingFor = r.Operation
 		c.running++
-		if op.object != nil {
+		if op.object != nil && op.repeats == nil {
 			c.records = append(c.records, record{r.Operation, op.object, op.function.isWrite})
 		}
 	})
-	output, err := c.callFunction(&op, node)
+	output, err := c.callFunction(&op, node, cmp.Or(op.repeats, r.Operation))
 	refused, isRefused := errors.AsType[*refusal](err)
 	garbled, isGarbled := errors.AsType[unreadable](err)
 	r.err = err
@@ -89,6 +106,9 @@ func (c *caller) call(round int, op operation, node string) (r result) {
 		isInTime := c.now()-r.Invoke.Time < c.timeout
 		r.isAnswered = err != nil && !isDialError(err) && isInTime && after.client.received > before.client.received
 		r.isIdle = r.isAnswered && after.server == before.server
+		if op.accesses != nil {
+			recordAccesses(recorded, op.accesses(output, err == nil))
+		}
 		switch {
 		case err == nil && output == "":
 			recorded.OK(nothing)
@@ -111,21 +131,29 @@ func (c *caller) call(round int, op operation, node string) (r result) {
 	return r
 }
 
-func (c *caller) callFunction(op *operation, node string) (output any, err error) {
+// callFunction calls the function of an operation. first is the first call of its request.
+func (c *caller) callFunction(op *operation, node string, first *history.Operation) (output any, err error) {
 	ctx := context.Background()
 	if !c.hasCallbacks {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, c.timeout)
 		defer cancel()
 	}
-	return op.call(Call{Context: ctx, Node: node, Timeout: c.timeout, Client: c.client, caller: c, op: op})
+	call := c.newCall(ctx, op, node)
+	call.RequestID = "request-" + strconv.Itoa(first.ID)
+	return op.call(call)
+}
+
+func (c *caller) newCall(ctx context.Context, op *operation, node string) Call {
+	return Call{Context: ctx, Node: node, Timeout: c.timeout, Client: c.client, caller: c, op: op}
 }
 
 // learn notes that a call has returned.
 func (c *cluster) learn(op operation, r result) {
 	c.running--
-	if op.object != nil {
+	if op.object != nil && op.repeats == nil {
 		op.object.learn(r.Operation)
+		c.noteSent(op, r)
 		c.noteStanding(op, r)
 		c.noteHabit(op, r)
 		c.noteIdleError(r)

@@ -36,6 +36,13 @@ func (c *cluster) addClients() {
 		c.addRole("burst-"+node, c.burstRole(i))
 		c.addRole("probe-"+node, c.probeRole(i))
 	}
+	for _, o := range c.objects {
+		if p, ok := o.(provoker); ok {
+			p.addClients()
+		}
+	}
+	c.addLargeWriter()
+	c.addRepeater()
 }
 
 // stayingRole reads and writes at one server, even while that server is cut off or paused.

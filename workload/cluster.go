@@ -37,6 +37,8 @@ func Add(w *faultline.World, opt Options, workloads ...Workload) {
 		standings:  map[string]standing{},
 		idleErrors: map[*history.Operation]string{},
 		calm:       calmReads{usual: habits{}},
+		retries:    retries{windows: map[object]time.Duration{}},
+		largeBytes: map[sizable]int{},
 	}
 	if err := c.configure(workloads); err != nil {
 		w.Sim().Misuse(fmt.Errorf("workload: %w", err))
@@ -93,6 +95,8 @@ type cluster struct {
 	idleErrors map[*history.Operation]string // the kind of each, see [cluster.noteIdleError]
 	calm       calmReads
 	members    membership
+	retries    retries
+	largeBytes map[sizable]int // of the large values that were written
 
 	isUndecided bool // a search for an order has reached its limit
 }
@@ -124,7 +128,7 @@ func (c *cluster) configure(workloads []Workload) error {
 		}
 	}
 	if len(c.objects) == 0 {
-		return errors.New("nothing is written; pass Keys, Counter, Log, Queue or Lock to Add")
+		return errors.New("nothing is written; pass Keys or another workload to Add")
 	}
 	return nil
 }

@@ -24,7 +24,7 @@ type Counter struct {
 }
 
 var (
-	incrementFunction = function{name: "increment", field: "Counter.Increment", isWrite: true, isAnonymous: true}
+	incrementFunction = function{name: "increment", field: "Counter.Increment", isWrite: true, isRepeatable: true, isAnonymous: true}
 	countFunction     = function{name: "count", field: "Counter.Get"}
 )
 

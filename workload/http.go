@@ -19,6 +19,7 @@ import (
 //	`POST /key {"{key}": "{value}"}`
 //
 // A request has a method, a path and an optional body. If it writes a value and has no {value}, the value is its body.
+// Each request and each header can also have {id}, which is [Call.RequestID].
 //
 // A status from 200 to 299 is a success, except for 202. The statuses 301, 307 and 308 are a [Redirect]. Other statuses are unknown
 // outcomes, unless they are among the Refusals, or a method gives them a meaning.
@@ -106,6 +107,33 @@ func (h HTTP) Queue(put, take string) Queue {
 	}
 }
 
+// Set returns a set. In the requests add and remove, {value} is the member. remove may be "". The status 404 means that the member
+// is not there, or that the page is empty.
+//
+// If list has {after}, that is the last member of the previous page, or empty for the first page. An empty page then ends the listing.
+// For any other cursor, replace List.
+func (h HTTP) Set(add, list, remove string) Set {
+	p := h.parser("HTTP.Set")
+	addRequest, listRequest := p.write(add, "value"), p.read(list, "after")
+	s := Set{
+		Add: func(c Call, member string) error { return addRequest.send(c, "value", member).failure() },
+		List: func(c Call, after string) (members []string, next string, err error) {
+			if members, err = listRequest.readPage(c, after); len(members) > 0 && strings.Contains(list, "{after}") {
+				next = members[len(members)-1]
+			}
+			return members, next, err
+		},
+	}
+	if remove != "" {
+		request := p.write(remove, "value")
+		s.Remove = func(c Call, member string) error {
+			return request.send(c, "value", member).failure(http.StatusNotFound)
+		}
+	}
+	s.source = p.source
+	return s
+}
+
 // Lock returns a lock without tokens. In the requests, {value} is the owner. holder may be "".
 //
 // The statuses 409, 412 and 423 mean that another owner holds the lock. The status 404 means that the lock is free. Such a
@@ -140,7 +168,7 @@ func (h HTTP) Lock(acquire, release, holder string) Lock {
 	return l
 }
 
-// Send sends a request without placeholders to c.Node, and returns the body of a successful response. It is for
+// Send sends a request to c.Node, and returns the body of a successful response. It is for
 // your own functions, such as those of [Admin] and [Options.State]:
 //
 //	Do: func(c workload.Call, target string) error {
@@ -183,7 +211,7 @@ func (p *parser) read(text string, allowed ...string) request {
 		p.fail(err)
 	}
 	for _, found := range placeholder.FindAllStringSubmatch(text, -1) {
-		if !slices.Contains(allowed, found[1]) {
+		if !slices.Contains(allowed, found[1]) && found[1] != "id" {
 			p.fail(fmt.Errorf("the request %q has the unknown placeholder %s; %s", text, found[0], describePlaceholders(allowed)))
 		}
 	}

@@ -30,9 +30,9 @@ type Keys struct {
 }
 
 var (
-	putFunction    = function{name: "put", field: "Keys.Put", isWrite: true}
+	putFunction    = function{name: "put", field: "Keys.Put", isWrite: true, isRepeatable: true}
 	getFunction    = function{name: "get", field: "Keys.Get"}
-	deleteFunction = function{name: "delete", field: "Keys.Delete", isWrite: true, isAnonymous: true}
+	deleteFunction = function{name: "delete", field: "Keys.Delete", isWrite: true, isRepeatable: true, isAnonymous: true}
 	// A swap that fails may be only a read, so it shows no progress.
 	casFunction = function{name: "cas", field: "Keys.CompareAndSwap"}
 )
@@ -104,12 +104,15 @@ func neverWritten(key string) string { return unique(key, "c0-0") }
 
 func (k *keys) put(key, id string) operation {
 	value := unique(key, id)
-	call := withoutOutput(func(c Call) error { return k.Put(c, key, value) })
+	call := withoutOutput(func(c Call) error { return k.Put(c, key, whole(value)) })
 	return operation{object: k, function: putFunction, args: keyArguments{Key: key, Value: value}, call: call, readBack: new(k.get(key))}
 }
 
 func (k *keys) get(key string) operation {
-	call := func(c Call) (any, error) { return k.Get(c, key) }
+	call := func(c Call) (any, error) {
+		value, err := k.Get(c, key)
+		return brief(value), err
+	}
 	return operation{object: k, function: getFunction, args: keyArguments{Key: key}, call: call}
 }
 
@@ -147,10 +150,19 @@ func (k *keys) random(r *rand.Rand, id string) operation {
 
 func (k *keys) write(r *rand.Rand, id string, isBulk bool) operation {
 	if isBulk {
-		return k.put(fmt.Sprint("b", r.IntN(bulkKeys)), id)
+		return k.put(fmt.Sprint("b", r.IntN(bulkKeys)), k.cluster.bulkID(k, id))
 	}
 	return k.put(drawKey(r), id)
 }
+
+// writeLarge has a key of its own, which only the final reads show.
+func (k *keys) writeLarge(id string) operation {
+	op := k.put(fmt.Sprint("b", bulkKeys), id)
+	op.readBack = nil
+	return op
+}
+
+func (k *keys) shows(r *rehearsal, _ operation) bool { return r.look(k) != nil }
 
 func (k *keys) learn(op *history.Operation) {
 	in := argumentsOf[keyArguments](op)

@@ -20,6 +20,9 @@ type lessons struct {
 
 	reads, writes manners
 
+	capacities           map[string]capacity // by the name of the object
+	subscribesEverywhere bool                // each server delivers the changes of the stream
+
 	// isComplete is false if a check has ended the first run early. The other runs can then be judged only by that check.
 	isComplete bool
 }
@@ -29,6 +32,7 @@ func newLessons() *lessons {
 		readers:    map[readerName]*layout.Reader{},
 		conflicts:  map[functionSays]bool{},
 		idleErrors: map[string]idleError{},
+		capacities: map[string]capacity{},
 		reads:      manners{usual: habits{}},
 		writes:     manners{usual: habits{}},
 	}

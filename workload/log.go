@@ -23,7 +23,7 @@ type Log struct {
 }
 
 var (
-	appendFunction = function{name: "append", field: "Log.Append", isWrite: true}
+	appendFunction = function{name: "append", field: "Log.Append", isWrite: true, isRepeatable: true}
 	readFunction   = function{name: "read", field: "Log.Read"}
 )
 
@@ -65,25 +65,42 @@ func (e entries) String() string {
 
 func (l *log) append(id string) operation {
 	entry := unique(entryPrefix, id)
-	call := withoutOutput(func(c Call) error { return l.Append(c, entry) })
-	return operation{object: l, function: appendFunction, args: element(entry), call: call, readBack: new(l.read())}
+	call := withoutOutput(func(c Call) error { return l.Append(c, whole(entry)) })
+	op := operation{object: l, function: appendFunction, args: element(entry), call: call}
+	if !l.isHeavy() {
+		op.readBack = new(l.read())
+	}
+	return op
+}
+
+// isHeavy reports whether the log may have a large entry. Each read returns it, so clients then read seldom.
+func (l *log) isHeavy() bool {
+	return l.cluster.largeBytes[l] > 0
 }
 
 func (l *log) read() operation {
 	return operation{object: l, function: readFunction, call: func(c Call) (any, error) {
 		all, err := l.Read(c)
-		return append(entries{}, all...), err // the history keeps it
+		shortened := make(entries, len(all))
+		for i, entry := range all {
+			shortened[i] = brief(entry)
+		}
+		return shortened, err
 	}}
 }
 
 func (l *log) random(r *rand.Rand, id string) operation {
-	if r.IntN(2) == 0 {
+	if n := r.IntN(32); n == 0 || n < 16 && !l.isHeavy() {
 		return l.read()
 	}
 	return l.append(id)
 }
 
 func (l *log) write(_ *rand.Rand, id string, _ bool) operation { return l.append(id) }
+
+func (l *log) writeLarge(id string) operation { return l.append(id) }
+
+func (l *log) shows(r *rehearsal, _ operation) bool { return r.look(l) != nil }
 
 func (l *log) learn(*history.Operation) {}
 

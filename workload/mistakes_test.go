@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hmdsefi/faultline/check/isolation"
 	"github.com/hmdsefi/faultline/faultline"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/workload"
@@ -31,28 +32,35 @@ func TestWrongArguments(t *testing.T) {
 		opt       workload.Options
 		workloads []workload.Workload
 	}{
-		"nothing is written":                                    {},
-		"workload number 2 is nil":                              {workloads: []workload.Workload{keys, nil}},
-		"Keys is passed twice":                                  {workloads: []workload.Workload{keys, keys}},
-		"Keys.Get is nil":                                       {workloads: []workload.Workload{workload.Keys{Put: keys.Put}}},
-		"Admin.Name is empty":                                   {workloads: []workload.Workload{keys, workload.Admin{}}},
-		`Admin.Do of "compact" is nil`:                          {workloads: []workload.Workload{keys, workload.Admin{Name: "compact"}}},
-		"Lock.Holder cannot be checked":                         {workloads: []workload.Workload{lease}},
-		"a lock cannot have the level Eventual":                 {opt: eventual, workloads: []workload.Workload{lease}},
-		"Options.Level is 7":                                    {opt: workload.Options{Level: 7}},
-		"drop Persistence for a store in memory":                {opt: workload.Options{Without: workload.Durability}},
-		"drop Durability too":                                   {opt: workload.Options{Level: workload.Eventual, Without: workload.Convergence}},
-		"Options.Timeout is -1ns; it must be from 0 to 24h":     {opt: workload.Options{Timeout: -1}},
-		"Options.Timeout is 2ns; it must be at least 1ms":       {opt: workload.Options{Timeout: 2}},
-		"Options.Takeover is 24h0m0s; it must be from 0 to 15m": {opt: workload.Options{Takeover: 24 * time.Hour}},
-		"workload number 1 is nil":                              {workloads: []workload.Workload{(*workload.Keys)(nil)}},
-		"Options.Servers[0] is not a node":                      {opt: workload.Options{Servers: []*faultline.Node{nil}}},
-		`"/kv/{key}" is not a request`:                          {workloads: []workload.Workload{api.Keys("/kv/{key}", "GET /")}},
-		`the request "PUT /kv" lacks {key}`:                     {workloads: []workload.Workload{api.Keys("PUT /kv", "GET /")}},
-		"unknown placeholder {id}; it can have {":               {workloads: []workload.Workload{api.Keys("PUT /{key}", "GET /{id}")}},
-		`the request "POST /log x" lacks {value}`:               {workloads: []workload.Workload{api.Log("POST /log x", "GET /log")}},
-		"HTTP.Refusals is [200]":                                {workloads: []workload.Workload{workload.HTTP{Refusals: []int{200}}.Counter("POST /", "GET /")}},
-		"HTTP cannot reach callback nodes":                      {workloads: []workload.Workload{keys}},
+		"nothing is written":                                     {},
+		"workload number 2 is nil":                               {workloads: []workload.Workload{keys, nil}},
+		"Keys is passed twice":                                   {workloads: []workload.Workload{keys, keys}},
+		"Keys.Get is nil":                                        {workloads: []workload.Workload{workload.Keys{Put: keys.Put}}},
+		"Admin.Name is empty":                                    {workloads: []workload.Workload{keys, workload.Admin{}}},
+		`Admin.Do of "compact" is nil`:                           {workloads: []workload.Workload{keys, workload.Admin{Name: "compact"}}},
+		"Lock.Holder cannot be checked":                          {workloads: []workload.Workload{lease}},
+		"a lock cannot have the level Eventual":                  {opt: eventual, workloads: []workload.Workload{lease}},
+		"Options.Level is 7":                                     {opt: workload.Options{Level: 7}},
+		"drop Persistence for a store in memory":                 {opt: workload.Options{Without: workload.Durability}},
+		"drop Durability too":                                    {opt: workload.Options{Level: workload.Eventual, Without: workload.Convergence}},
+		"Options.Timeout is -1ns; it must be from 0 to 24h":      {opt: workload.Options{Timeout: -1}},
+		"Options.Timeout is 2ns; it must be at least 1ms":        {opt: workload.Options{Timeout: 2}},
+		"Options.Takeover is 24h0m0s; it must be from 0 to 15m":  {opt: workload.Options{Takeover: 24 * time.Hour}},
+		"workload number 1 is nil":                               {workloads: []workload.Workload{(*workload.Keys)(nil)}},
+		"Options.Servers[0] is not a node":                       {opt: workload.Options{Servers: []*faultline.Node{nil}}},
+		`"/kv/{key}" is not a request`:                           {workloads: []workload.Workload{api.Keys("/kv/{key}", "GET /")}},
+		`the request "PUT /kv" lacks {key}`:                      {workloads: []workload.Workload{api.Keys("PUT /kv", "GET /")}},
+		"unknown placeholder {name}; it can have {":              {workloads: []workload.Workload{api.Keys("PUT /{key}", "GET /{name}")}},
+		`the request "POST /log x" lacks {value}`:                {workloads: []workload.Workload{api.Log("POST /log x", "GET /log")}},
+		"HTTP.Refusals is [200]":                                 {workloads: []workload.Workload{workload.HTTP{Refusals: []int{200}}.Counter("POST /", "GET /")}},
+		"Transactions.Run is nil":                                {workloads: []workload.Workload{workload.Transactions{Run: workload.SQL(nil, 0)}}},
+		`Transactions.Isolation is ""`:                           {workloads: []workload.Workload{new(store).transactions("", false)}},
+		"Deduplicated cannot repeat the writes of workload.Lock": {workloads: []workload.Workload{workload.Deduplicated(lease, 0)}},
+		"the window of Deduplicated is -1s":                      {workloads: []workload.Workload{workload.Deduplicated(keys, -time.Second)}},
+		"a stream cannot have the level Eventual":                {opt: eventual, workloads: []workload.Workload{new(store).stream()}},
+		"Stream.FromNow needs a subscription that lasts":         {workloads: []workload.Workload{api.Stream("POST /", "GET /", "")}},
+		"Options.LargestValue is -1":                             {opt: workload.Options{LargestValue: -1}},
+		"HTTP cannot reach callback nodes":                       {workloads: []workload.Workload{keys}},
 	} {
 		wantSetupError(t, faultline.Options{}, func(w *faultline.World) {
 			newStore(w, design{})
@@ -115,6 +123,30 @@ func TestWrongFunctionsStopTheTest(t *testing.T) {
 				}
 				return s.counter().Increment(c)
 			}}
+		},
+		"the pages of Set.List do not have": func(s *store) workload.Workload {
+			set := s.set()
+			set.List = func(c workload.Call, cursor string) ([]string, string, error) {
+				members, _, err := s.set().List(c, cursor)
+				return members, "", err
+			}
+			return set
+		},
+		"from position 4; it must begin with": func(s *store) workload.Workload {
+			stream := s.stream()
+			stream.Subscribe = func(c workload.Call, from int64, deliver func(workload.Change)) error {
+				return s.stream().Subscribe(c, from+1, deliver)
+			}
+			return stream
+		},
+		"a subscription that always begins at the present needs Stream.FromNow": func(s *store) workload.Workload {
+			return workload.Stream{Write: s.stream().Write, Subscribe: func(workload.Call, int64, func(workload.Change)) error { return nil }}
+		},
+		"after a transaction that has changed both keys": func(s *store) workload.Workload {
+			txns := s.transactions(isolation.Serializable, false)
+			run := txns.Run
+			txns.Run = func(c workload.Call, steps []workload.Step) error { return run(c, steps[:1]) }
+			return txns
 		},
 		"Log.Read does not return": func(s *store) workload.Workload {
 			return workload.Log{Append: s.queue().Put, Read: s.log().Read}

@@ -8,7 +8,7 @@ import (
 	"github.com/hmdsefi/faultline/history"
 )
 
-// Workload is [Keys], [Counter], [Log], [Queue], [Lock] or [Admin].
+// Workload is [Keys], [Counter], [Log], [Queue], [Lock], [Set], [Stream], [Transactions] or [Admin].
 type Workload interface {
 	// addTo checks the workload, and adds it to a run.
 	addTo(c *cluster) error
@@ -39,6 +39,11 @@ type object interface {
 	judge(h hearing) verdict
 }
 
+// provoker is an object with clients of its own.
+type provoker interface {
+	addClients()
+}
+
 // operations are a part of the history, in the order of invocation.
 type operations = iter.Seq[*history.Operation]
 
@@ -52,6 +57,12 @@ type operation struct {
 
 	// substitute takes the place of an anonymous write. Its outcome shows later, or it changes nothing.
 	substitute *operation
+	// accesses returns what a transaction has read and written. It is nil for other operations.
+	accesses func(output any, hasCommitted bool) []history.Access
+	// then returns the operation that follows a success at the same server, or nil. It may be nil itself.
+	then func(done *history.Operation) *operation
+	// repeats is the earlier call of the same request, see [Deduplicated]. It is nil otherwise.
+	repeats *history.Operation
 	// isRight says which output the first run expects, as [valuesOf] writes it. It is nil otherwise.
 	isRight func(values []string) bool
 }
@@ -65,6 +76,7 @@ type function struct {
 	field   string // in the user's test, such as "Keys.Put"
 	isWrite bool   // its success shows that the system makes progress
 
+	isRepeatable   bool // its output does not depend on the state, see [Deduplicated]
 	isContended    bool // a healthy server may refuse it because of other clients
 	isAnonymous    bool // it writes no value of its own, see unknown.go
 	changesMembers bool
@@ -165,6 +177,20 @@ func orNil(value string) any {
 		return nil
 	}
 	return value
+}
+
+// contradiction is the error of a check that two operations fail together.
+type contradiction struct {
+	claim          string
+	value          string // that it is about; may be empty
+	earlier, later *history.Operation
+}
+
+func (c contradiction) Error() string {
+	if c.earlier == nil {
+		return fmt.Sprintf("%s\n  %v", c.claim, c.later)
+	}
+	return fmt.Sprintf("%s\n  %v\n  %v", c.claim, c.earlier, c.later)
 }
 
 // required returns an error for the first function that is nil.

@@ -23,6 +23,10 @@ type Options struct {
 	// hide a follower's damage. It must not change the state.
 	State func(c Call) (string, error)
 
+	// LargestValue is the most bytes that a value of [Keys], [Log], [Queue] or [Stream] has. Only a few values are large, and
+	// none is larger than the first run can write and read. 0 means 2 MiB. With 256 or less, all values are short.
+	LargestValue int
+
 	// Takeover is how long the other servers need to replace a server that has fallen silent. The pace of the
 	// clients, the length of a run and the next two fields follow from it. 0 means that the first run measures it.
 	// Set it if the setup draws the system's timeouts from the seed.
@@ -93,6 +97,9 @@ func (o Options) demands(lease time.Duration) (names []string) {
 	if o.Within > 0 {
 		names = append(names, fmt.Sprint("the bound of ", o.Within))
 	}
+	if o.LargestValue == 0 || o.LargestValue >= defaultLargestValue {
+		names = append(names, "large values")
+	}
 	if lease > 0 {
 		names = append(names, fmt.Sprint("the lease of ", lease))
 	}
@@ -105,6 +112,8 @@ func (o Options) validate() error {
 		return fmt.Errorf("Options.Level is %d; use Linearizable, StaleReads or Eventual", o.Level)
 	case o.Without&^allPromises != 0:
 		return fmt.Errorf("Options.Without is %d; combine Durability, Persistence, Convergence and Progress", o.Without)
+	case o.LargestValue < 0 || o.LargestValue > mostLargestValue:
+		return fmt.Errorf("Options.LargestValue is %d; it must be from 0 to %d", o.LargestValue, mostLargestValue)
 	case !o.promises(Durability) && o.Level != Eventual:
 		return fmt.Errorf("Options.Without drops Durability, but the level %v lets no confirmed write get lost; "+
 			"drop Persistence for a store in memory, or use the level Eventual", o.Level)

@@ -42,9 +42,12 @@ func TestCorrectSystemsPass(t *testing.T) {
 	for _, c := range []system{
 		{name: "linearizable", workloads: "keys counter log queue lock compact", hasState: true},
 		{name: "redirects", design: design{redirects: true}, workloads: "keys lock-alone"},
+		{name: "sets and streams", workloads: "set stream trim lists"},
+		{name: "without positions", design: design{redirects: true}, workloads: "blind-stream trim registers"},
+		{name: "stale streams", design: design{cachesReads: true}, promises: stale, workloads: "set stream"},
 		{name: "membership", workloads: "keys remove"},
 		{name: "stale reads", design: design{cachesReads: true}, promises: stale, workloads: "keys counter log queue lock"},
-		{name: "eventual", design: design{gossips: true}, promises: eventual, workloads: "keys counter log queue"},
+		{name: "eventual", design: design{gossips: true}, promises: eventual, workloads: "keys counter log queue set"},
 		{name: "in memory", design: design{gossips: true, inMemory: true}, promises: inMemory, workloads: "counter log"},
 		{name: "needs all", design: design{needsAll: true}, promises: workload.Options{Without: workload.Progress}, workloads: "counter"},
 		{

@@ -62,6 +62,25 @@ func outdated(do string) func(moment) (reply, bool) {
 	}
 }
 
+// changed returns a violation that edits the reply to a read.
+func changed(do string, edit func(m moment, r *reply) bool) func(moment) (reply, bool) {
+	return func(m moment) (reply, bool) {
+		if m.Do != do {
+			return reply{}, false
+		}
+		r := m.now.apply(m.command)
+		return r, edit(m, &r)
+	}
+}
+
+// oldSnapshot lets a transaction begin with a read that misses a confirmed write.
+func oldSnapshot(m moment) (reply, bool) {
+	if len(m.Steps) == 0 || m.Steps[0].Do != workload.Read || m.older.texts[m.Steps[0].Key] == m.old.texts[m.Steps[0].Key] {
+		return reply{}, false
+	}
+	return reply{List: m.now.transact(m.Steps, m.older.texts)}, true
+}
+
 // isWaiting reports whether the first item of the queue was confirmed long ago.
 func (m moment) isWaiting() bool {
 	return len(m.now.queue) > 0 && slices.Contains(m.old.queue, m.now.queue[0])
@@ -129,6 +148,71 @@ var violations = []violation{
 		return true
 	})},
 	{"lock", "stale holder", workload.Linearizable, outdated("holder")},
+	{"set", "lost", workload.Eventual, func(m moment) (reply, bool) {
+		if m.isLate && len(m.now.members) > 0 {
+			m.now.members = m.now.members[1:]
+			return m.now.apply(m.command), true
+		}
+		return reply{}, false
+	}},
+	{"set", "removal lost", workload.StaleReads, dropped("discard")},
+	{"set", "page skips one", workload.Linearizable, changed("list", func(m moment, r *reply) bool {
+		if m.Value == "" || len(r.List) == 0 || !slices.Contains(m.older.members, r.List[0]) {
+			return false
+		}
+		r.List = r.List[1:]
+		return true
+	})},
+	{"set", "pages overlap", workload.Eventual, changed("list", func(m moment, r *reply) bool {
+		if len(r.List) == 0 || r.Text != "" {
+			return false
+		}
+		r.List = append(r.List, r.List[0])
+		return true
+	})},
+	{"stream", "lost", workload.StaleReads, func(m moment) (reply, bool) {
+		return reply{Number: m.now.position() + 1}, m.Do == "publish" && m.Value != ""
+	}},
+	{"blind-stream", "lost", workload.StaleReads, dropped("publish")},
+	{"blind-stream", "repeated", workload.StaleReads, repeated("publish")},
+	{"stream", "gap", workload.StaleReads, changed("fetch", func(_ moment, r *reply) bool {
+		if len(r.Changes) < 2 {
+			return false
+		}
+		r.Changes = r.Changes[1:]
+		return true
+	})},
+	{"stream", "delivered again", workload.StaleReads, changed("fetch", func(_ moment, r *reply) bool {
+		r.Changes = append(r.Changes, r.Changes...)
+		return len(r.Changes) > 0
+	})},
+	{"stream", "reordered", workload.StaleReads, changed("fetch", func(_ moment, r *reply) bool {
+		slices.Reverse(r.Changes)
+		return len(r.Changes) > 1
+	})},
+	{"stream", "position reused", workload.StaleReads, after(func(m moment) bool {
+		if m.Do != "publish" || m.Value == "" || len(m.now.changes) == 0 {
+			return false
+		}
+		m.now.changes = slices.Clip(m.now.changes[:len(m.now.changes)-1])
+		return true
+	})},
+	{"lists", "torn", workload.Linearizable, func(m moment) (reply, bool) {
+		if len(m.Steps) != 2 || m.Steps[0].Do == workload.Read || m.Steps[1].Do == workload.Read {
+			return reply{}, false
+		}
+		m.now.transact(m.Steps[:1], m.now.texts)
+		return reply{}, true
+	}},
+	{"lists", "aborted but applied", workload.Linearizable, func(m moment) (reply, bool) {
+		if len(m.Steps) == 0 || m.Steps[0].Do == workload.Read {
+			return reply{}, false
+		}
+		m.now.apply(m.command)
+		return reply{Refusal: "conflict"}, true
+	}},
+	{"lists", "old snapshot", workload.Linearizable, oldSnapshot},
+	{"registers", "old snapshot", workload.Linearizable, oldSnapshot},
 }
 
 // star is a correct store in which n1 leads. It plants one violation, at the first moment that suits it from some time on.

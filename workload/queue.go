@@ -27,7 +27,7 @@ type Queue struct {
 }
 
 var (
-	enqueueFunction = function{name: "enqueue", field: "Queue.Put", isWrite: true}
+	enqueueFunction = function{name: "enqueue", field: "Queue.Put", isWrite: true, isRepeatable: true}
 	dequeueFunction = function{name: "dequeue", field: "Queue.Take", isAnonymous: true}
 )
 
@@ -58,12 +58,15 @@ func (*queue) isRead(op *history.Operation) bool { return isTake(op) && op.Outpu
 
 func (q *queue) put(id string) operation {
 	item := unique(itemPrefix, id)
-	call := withoutOutput(func(c Call) error { return q.Put(c, item) })
+	call := withoutOutput(func(c Call) error { return q.Put(c, whole(item)) })
 	return operation{object: q, function: enqueueFunction, args: element(item), call: call}
 }
 
 func (q *queue) take(id string) operation {
-	call := func(c Call) (any, error) { return q.Take(c) }
+	call := func(c Call) (any, error) {
+		item, err := q.Take(c)
+		return brief(item), err
+	}
 	return operation{object: q, function: dequeueFunction, call: call, substitute: new(q.put(id))}
 }
 
@@ -76,6 +79,10 @@ func (q *queue) random(r *rand.Rand, id string) operation {
 }
 
 func (q *queue) write(_ *rand.Rand, id string, _ bool) operation { return q.put(id) }
+
+func (q *queue) writeLarge(id string) operation { return q.put(id) }
+
+func (q *queue) shows(r *rehearsal, _ operation) bool { return r.look(q) != nil }
 
 func (q *queue) learn(op *history.Operation) {
 	if !isTake(op) && op.Status != history.Fail {

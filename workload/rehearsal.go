@@ -78,6 +78,11 @@ func (r *rehearsal) run(phase time.Duration) error {
 	if r.opt.Takeover == 0 && len(r.servers) > 1 {
 		r.measureTakeover()
 	}
+	for _, o := range r.objects {
+		if large, ok := o.(sizable); ok {
+			r.trySizes(large)
+		}
+	}
 	return r.tryPowerLoss()
 }
 

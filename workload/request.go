@@ -21,6 +21,8 @@ type request struct {
 	HTTP
 	method, path, body string
 	isRead             bool
+	// consume reads the body of a successful response as it arrives. It may be nil.
+	consume func(http.Header, io.Reader) error
 }
 
 // webClient has the connections of one client.
@@ -58,6 +60,7 @@ var errCallbacks = errors.New("HTTP cannot reach callback nodes; write functions
 
 // send fills in the placeholders, and sends the request. values has each name before its value.
 func (r request) send(c Call, values ...string) *exchange {
+	values = append(values, "id", c.RequestID)
 	for i := 0; i < len(values); i += 2 {
 		name := "{" + values[i] + "}"
 		r.path, r.body = strings.ReplaceAll(r.path, name, values[i+1]), strings.ReplaceAll(r.body, name, values[i+1])
@@ -83,7 +86,10 @@ func (r request) roundTrip(c Call, x *exchange) error {
 		req.Header.Set("Content-Type", "application/json")
 	}
 	for name, values := range r.Header {
-		req.Header[http.CanonicalHeaderKey(name)] = values
+		req.Header.Del(name)
+		for _, value := range values {
+			req.Header.Add(name, strings.ReplaceAll(value, "{id}", c.RequestID))
+		}
 	}
 	req.Host = cmp.Or(req.Header.Get("Host"), req.Host) // net/http ignores that header
 	transport := &c.caller.web.reusing
@@ -95,6 +101,10 @@ func (r request) roundTrip(c Call, x *exchange) error {
 		return Refused(err)
 	} else if err != nil {
 		return err
+	}
+	if r.consume != nil && resp.StatusCode == http.StatusOK {
+		x.status = resp.StatusCode
+		return errors.Join(r.consume(resp.Header, resp.Body), resp.Body.Close())
 	}
 	body, err := io.ReadAll(resp.Body)
 	if err = errors.Join(err, resp.Body.Close()); err != nil {
@@ -144,10 +154,11 @@ func (x *exchange) statusError() error { return &statusError{x.status, x.respons
 const longestBody = 200
 
 func (x *exchange) request() string {
+	line := x.method + " " + human.Shorten(x.url, longestBody)
 	if x.requestBody == "" {
-		return x.method + " " + x.url
+		return line
 	}
-	return fmt.Sprintf("%s %s %q", x.method, x.url, human.Shorten(x.requestBody, longestBody))
+	return fmt.Sprintf("%s %q", line, human.Shorten(x.requestBody, longestBody))
 }
 
 func (x *exchange) response() string {

@@ -3,6 +3,7 @@ package workload
 import (
 	"errors"
 	"net/http"
+	"regexp"
 	"slices"
 	"strconv"
 
@@ -11,7 +12,7 @@ import (
 
 // The patterns of the values that workloads write, and of counts.
 const (
-	valuePattern  = `(?:[kb]\d+|` + entryPrefix + `|` + itemPrefix + `|` + ownerPrefix + `)-c\d+(?:-\d+)+` + valueEnd
+	valuePattern  = `(?:[kbw]\d+|` + entryPrefix + `|` + itemPrefix + `|` + ownerPrefix + `|` + memberPrefix + `)-c\d+(?:-\d+)+b?` + valueEnd
 	numberPattern = `-?\d+`
 )
 
@@ -29,13 +30,40 @@ func (r request) read(c Call, shape layout.Shape, key string) ([]string, error) 
 	if !x.isSuccess() {
 		return nil, x.failure(http.StatusNotFound)
 	}
+	return r.valuesIn(c, x, shape, key, c.op.isRight)
+}
+
+// readPage is like read for the members that follow a member, which may be "". The first run cannot know which those are. But it
+// knows that they are all the other members that the response has.
+func (r request) readPage(c Call, after string) ([]string, error) {
+	x := r.send(c, "after", after)
+	if !x.isSuccess() {
+		return nil, x.failure(http.StatusNotFound)
+	}
+	if c.op.isRight == nil {
+		return r.valuesIn(c, x, layout.List, "", nil)
+	}
+	shown := anyMember.FindAllString(x.body, -1)
+	return r.valuesIn(c, x, layout.List, "", func(values []string) bool {
+		return !slices.ContainsFunc(shown, func(member string) bool { return slices.Contains(values, member) == (member == after) })
+	})
+}
+
+var anyMember = regexp.MustCompile(memberPrefix + `-c\d+(?:-\d+)+` + valueEnd)
+
+// valuesIn returns the values in a successful response. isRight says which values the first run expects, and is nil otherwise.
+func (r request) valuesIn(c Call, x *exchange, shape layout.Shape, key string, isRight func([]string) bool) ([]string, error) {
 	reader := r.reader(c, shape)
-	if c.op.isRight != nil && !reader.Learn(x.body, key, c.op.isRight) {
+	body, restore := withoutFiller(x.body)
+	if isRight != nil && !reader.Learn(body, key, isRight) {
 		return nil, unreadable{Response: x.response()}
 	}
-	values, err := reader.Read(x.body, key)
+	values, err := reader.Read(body, key)
 	if err != nil {
 		return nil, unreadable{x.response(), err}
+	}
+	for i, value := range values {
+		values[i] = restore(value)
 	}
 	return values, nil
 }

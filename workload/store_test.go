@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hmdsefi/faultline/check/isolation"
 	"github.com/hmdsefi/faultline/faultline"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/workload"
@@ -42,6 +43,8 @@ type command struct {
 	ID                  string
 	Do, Key, Value, Old string
 	Clock               int
+	From                int64
+	Steps               []workload.Step
 }
 
 type reply struct {
@@ -49,6 +52,7 @@ type reply struct {
 	Failure                   string // an error that promises nothing
 	Number                    int64
 	List                      []string
+	Changes                   []workload.Change
 }
 
 type state struct {
@@ -56,14 +60,18 @@ type state struct {
 	count, token int64
 	log, queue   []string
 	holder       string
+	tables
 }
 
 func (s state) clone() state {
 	s.values, s.log, s.queue = maps.Clone(s.values), slices.Clip(s.log), slices.Clone(s.queue)
+	s.tables = s.tables.clone()
 	return s
 }
 
-func isRead(c command) bool { return slices.Contains([]string{"get", "count", "read", "holder"}, c.Do) }
+func isRead(c command) bool {
+	return slices.Contains([]string{"get", "count", "read", "holder", "list", "fetch"}, c.Do)
+}
 
 func (s *state) apply(c command) (r reply) {
 	switch c.Do {
@@ -107,6 +115,8 @@ func (s *state) apply(c command) (r reply) {
 		if r.Text = s.holder; s.holder != "" {
 			r.Number = s.token
 		}
+	default:
+		return s.tables.apply(c)
 	}
 	return r
 }
@@ -133,7 +143,7 @@ type disk struct {
 	isStale  bool // copy lacks some commands
 }
 
-func newState() state { return state{values: map[string]string{}} }
+func newState() state { return state{values: map[string]string{}, tables: newTables()} }
 
 func newStore(w *faultline.World, d design) *store {
 	s := &store{design: d, world: w, names: []string{"n1", "n2", "n3"}, agreed: newState(), replies: map[string]reply{}, disks: map[string]*disk{}}
@@ -398,8 +408,12 @@ func (s *store) workloads(names ...string) (list []workload.Workload) {
 	all := map[string]workload.Workload{
 		"lock-without-tokens": withoutTokens,
 		"keys":                s.keys(), "counter": s.counter(), "log": s.log(), "queue": s.queue(), "lock": s.lock(), "lock-alone": lockAlone,
-		"compact": workload.Admin{Name: "compact", Do: s.writer("compact")},
-		"remove":  workload.Admin{Name: "remove", Do: s.writer("remove"), Undo: s.writer("add")},
+		"set": s.set(), "stream": s.stream(), "blind-stream": s.blindStream(),
+		"lists":     s.transactions(isolation.StrictSerializable, false),
+		"registers": s.transactions(isolation.StrictSerializable, true),
+		"trim":      workload.Admin{Name: "trim", Do: s.writer("trim")},
+		"compact":   workload.Admin{Name: "compact", Do: s.writer("compact")},
+		"remove":    workload.Admin{Name: "remove", Do: s.writer("remove"), Undo: s.writer("add")},
 	}
 	for _, name := range names {
 		list = append(list, all[name])

@@ -10,7 +10,7 @@ import (
 	"github.com/hmdsefi/faultline/workload/internal/layout"
 )
 
-// An increment, a take and a delete are anonymous: no later read shows whether one of them has taken effect. So each of them
+// An increment, a take, a delete and a removal are anonymous: no later read shows whether one of them has taken effect. So each of them
 // with an unknown outcome excuses one repeated increment or one lost value. Many followers respond to every write with an error
 // such as 503, and would excuse every such bug. Two rules keep those outcomes rare:
 //

@@ -73,17 +73,29 @@ func (w *Watch) has(c change) bool {
 	return slices.Contains(between(w.delivered, c.revision, c.revision+1), c)
 }
 
-// CheckWatches returns an error if a watch has skipped a change that any client knows of, or has
+// Gap is the error for a change that a watch has skipped.
+type Gap struct {
+	Watch    int    // how many watches had started before that watch
+	Revision int64  // of the change
+	Key      string // of the change
+}
+
+// Error names the change.
+func (g *Gap) Error() string {
+	return fmt.Sprintf("a watch has skipped the change of %s at revision %d", g.Key, g.Revision)
+}
+
+// CheckWatches returns a [*Gap] if a watch has skipped a change that any client knows of, and another error if it has
 // delivered a key that the write at its revision did not change. Call it at the end of the run,
 // because a client can learn of a change after the watch has passed it.
 func (c *Checker) CheckWatches() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	slices.SortStableFunc(c.changes, func(a, b change) int { return cmp.Compare(a.revision, b.revision) })
-	for _, w := range c.watches {
+	for i, w := range c.watches {
 		for _, known := range between(c.changes, w.from, max(w.last(), w.next)) {
 			if strings.HasPrefix(known.key, w.prefix) && !w.has(known) {
-				return fmt.Errorf("a watch has skipped the change of %s at revision %d", known.key, known.revision)
+				return &Gap{Watch: i, Revision: known.revision, Key: known.key}
 			}
 		}
 		for _, got := range w.delivered {

@@ -1,0 +1,287 @@
+package workload
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/hmdsefi/faultline/check/revision"
+	"github.com/hmdsefi/faultline/history"
+)
+
+// This file judges the history of a [Stream].
+
+const (
+	checkInOrder = "subscribers get each change in order"
+	checkKeepsUp = "subscribers catch up"
+)
+
+func (*stream) checks() []string { return []string{checkInOrder, checkKeepsUp} }
+
+// feed is the history of a stream, sorted for its checks.
+type feed struct {
+	*stream
+	writes    []*history.Operation          // also deletes
+	writers   map[string]*history.Operation // by value
+	receipts  map[string]*history.Operation // the first one of each value
+	chains    []*chain
+	latest    map[string]*chain // by the name of the subscriber
+	receiving []*history.Operation
+}
+
+// chain is a series of subscriptions, each of which resumes the one before it. So it must have no gap.
+type chain struct {
+	first, last *history.Operation // subscriptions
+	changes     []*history.Operation
+}
+
+func (c *chain) from() int64 { return argumentsOf[subscription](c.first).From }
+
+func (s *stream) feedOf(ops []*history.Operation) *feed {
+	f := &feed{stream: s, writers: map[string]*history.Operation{}, receipts: map[string]*history.Operation{}, latest: map[string]*chain{}}
+	for _, op := range ops {
+		c := f.latest[op.Process]
+		switch change, isChange := receivedBy(op); {
+		case op.Function == subscribeFunction.name:
+			if c == nil || argumentsOf[subscription](c.first).chain != argumentsOf[subscription](op).chain {
+				c = &chain{first: op}
+				f.chains, f.latest[op.Process] = append(f.chains, c), c
+			}
+			c.last = op
+		case isChange:
+			c.changes, f.receiving = append(c.changes, op), append(f.receiving, op)
+			f.receipts[change.Value] = cmp.Or(f.receipts[change.Value], op)
+		case op.Function != receiveFunction.name:
+			f.writes, f.writers[valueOf(op)] = append(f.writes, op), op
+		}
+	}
+	delete(f.writers, "")
+	delete(f.receipts, "")
+	return f
+}
+
+func valueOf(write *history.Operation) string { return argumentsOf[keyArguments](write).Value }
+
+// positionOf returns the position of a confirmed write, from its response or else from a subscriber. It returns 0 if neither has told it.
+func (f *feed) positionOf(write *history.Operation) int64 {
+	at := int64(outputOf[position](write))
+	if receipt := f.receipts[valueOf(write)]; at == 0 && receipt != nil && write.Status == history.OK {
+		change, _ := receivedBy(receipt)
+		return change.Position
+	}
+	return at
+}
+
+func (s *stream) judge(h hearing) verdict {
+	if found := s.feedOf(h.ops).judgeValues(); found.err != nil {
+		return found
+	}
+	f := s.feedOf(h.ordered())
+	if found := f.judgeOrder(); found.err != nil || h.readings == nil || h.orderEnd() != nil {
+		return found
+	}
+	for _, c := range f.current() {
+		if write := f.awaited(c); write != nil {
+			return f.silence(c, write)
+		}
+	}
+	return verdict{}
+}
+
+// judgeEnd demands that each subscriber has got a write that has begun since some operation.
+func (s *stream) judgeEnd(h hearing, since int) verdict {
+	if found := s.judge(h); found.err != nil {
+		return found
+	}
+	f := s.feedOf(h.ops)
+	isNew := func(receipt *history.Operation) bool {
+		change, _ := receivedBy(receipt)
+		return f.writers[change.Value] != nil && f.writers[change.Value].ID >= since
+	}
+	isStarting := slices.ContainsFunc(s.subscribers, func(sub *subscriber) bool { return sub.mustStartOver })
+	for _, c := range f.current() {
+		if isStarting || !slices.ContainsFunc(c.changes, isNew) {
+			return f.silence(c, f.writes[len(f.writes)-1])
+		}
+	}
+	return verdict{}
+}
+
+// current returns the latest chain of each subscriber.
+func (f *feed) current() []*chain {
+	return slices.DeleteFunc(slices.Clone(f.chains), func(c *chain) bool { return f.latest[c.first.Process] != c })
+}
+
+// judgeValues demands that each change was written, and has one position.
+func (f *feed) judgeValues() verdict {
+	for _, op := range f.receiving {
+		change, _ := receivedBy(op)
+		isDelete := func(write *history.Operation) bool {
+			return write.Function == retractFunction.name && keyOf(write) == change.Key && write.Status != history.Fail
+		}
+		write := f.writers[change.Value]
+		switch {
+		case change.Value == "" && slices.ContainsFunc(f.writes, isDelete):
+			continue
+		case write == nil || keyOf(write) != change.Key:
+			return unwritten(contradiction{"a subscriber has got a change that no client has made", change.Value, nil, op})
+		case write.Status == history.Fail:
+			return refusedButDone(contradiction{"a subscriber has got " + change.Value, change.Value, write, op})
+		}
+		first := f.receipts[change.Value]
+		if other, _ := receivedBy(first); other.Position != change.Position && !f.AtLeastOnce {
+			return disorderOfChanges("a write has taken effect twice", contradiction{change.Value + " has two positions", change.Value, first, op})
+		}
+	}
+	return verdict{}
+}
+
+func disorderOfChanges(harm string, err error) verdict {
+	return verdict{check: checkInOrder, harm: harm, err: fmt.Errorf("%s\n%w", harm, err)}
+}
+
+// judgeOrder shows the history to the checker of revisions.
+func (f *feed) judgeOrder() verdict {
+	var first firstBreach
+	checker := revision.New(&first)
+	f.replayWrites(checker, &first)
+	for _, c := range f.chains {
+		f.replayChain(checker, &first, c)
+	}
+	if first.check != "" {
+		harm := map[string]string{
+			revision.Monotonic: "a write gets an old position",
+			revision.Agree:     "two changes have one position",
+			revision.Complete:  "a subscriber gets a change again, or out of order",
+		}[first.check]
+		change := f.changeOf(first.op)
+		return disorderOfChanges(harm, contradiction{first.text, change.Value, f.rivalOf(first.op, change.Position), first.op})
+	}
+	const missed = "a subscriber misses a change"
+	err := checker.CheckWatches()
+	if gap, isGap := errors.AsType[*revision.Gap](err); isGap {
+		return disorderOfChanges(missed, f.describeGap(f.chains[gap.Watch], gap.Revision))
+	} else if err != nil {
+		return disorderOfChanges("two changes have one position", err)
+	}
+	for _, c := range f.chains {
+		if write := f.unplaced(c); write != nil && f.isBefore(write, c.changes[len(c.changes)-1]) {
+			return disorderOfChanges(missed, contradiction{"no subscriber has got " + valueOf(write), valueOf(write), write, c.changes[len(c.changes)-1]})
+		}
+	}
+	return verdict{}
+}
+
+// firstBreach is a [revision.Reporter] that keeps the first failure, with the operation that has shown it.
+type firstBreach struct {
+	check, text string
+	op, current *history.Operation
+}
+
+// Fail implements [revision.Reporter].
+func (b *firstBreach) Fail(check, format string, args ...any) {
+	if b.check == "" {
+		b.check, b.text, b.op = check, fmt.Sprintf(format, args...), b.current
+	}
+}
+
+// replayWrites tells the checker of the calls and the returns of the confirmed writes, in their order.
+func (f *feed) replayWrites(checker *revision.Checker, breach *firstBreach) {
+	placed := slices.DeleteFunc(slices.Clone(f.writes), func(op *history.Operation) bool { return f.positionOf(op) == 0 })
+	returns := slices.SortedStableFunc(slices.Values(placed), func(a, b *history.Operation) int { return cmp.Compare(a.Return.Event, b.Return.Event) })
+	requests := map[*history.Operation]*revision.Request{}
+	for _, op := range returns {
+		for ; len(placed) > 0 && placed[0].Invoke.Event <= op.Return.Event; placed = placed[1:] {
+			requests[placed[0]] = checker.Begin(inputOf(placed[0]).Node)
+		}
+		breach.current = op
+		requests[op].Wrote(f.positionOf(op), keyOf(op), valueOf(op))
+	}
+}
+
+// replayChain tells the checker of the changes of a chain, as one watch.
+func (f *feed) replayChain(checker *revision.Checker, breach *firstBreach, c *chain) {
+	watch, next := checker.Watch(c.first.Process, streamKeyPrefix, c.from()), c.from()
+	for _, op := range c.changes {
+		change, _ := receivedBy(op)
+		if breach.current = op; change.Position < next && f.AtLeastOnce {
+			checker.Value(c.first.Process, change.Position, change.Key, change.Value)
+			continue
+		}
+		watch.Delivered(change.Position, change.Key, change.Value)
+		next = change.Position + 1
+	}
+}
+
+// changeOf returns the change that an operation has made or received.
+func (f *feed) changeOf(op *history.Operation) Change {
+	if change, ok := receivedBy(op); ok {
+		return change
+	}
+	return Change{f.positionOf(op), keyOf(op), valueOf(op)}
+}
+
+// rivalOf returns another operation that shows a position, or else the first that shows a later one. It may return nil.
+func (f *feed) rivalOf(op *history.Operation, at int64) (later *history.Operation) {
+	for _, other := range slices.Concat(f.writes, f.receiving) {
+		switch shown := f.changeOf(other).Position; {
+		case other == op:
+		case shown == at:
+			return other
+		case shown > at && later == nil:
+			later = other
+		}
+	}
+	return later
+}
+
+// describeGap names the change at a position, and the change with which a chain has passed it.
+func (f *feed) describeGap(c *chain, at int64) error {
+	skipped := f.rivalOf(nil, at)
+	passed := c.changes[slices.IndexFunc(c.changes, func(op *history.Operation) bool { return f.changeOf(op).Position > at })]
+	change := f.changeOf(skipped)
+	return contradiction{fmt.Sprintf("%s has skipped %v", passed.Process, received(change)), change.Value, skipped, passed}
+}
+
+// isBefore reports whether a write had returned before the write of a received change began.
+func (f *feed) isBefore(write, receipt *history.Operation) bool {
+	later := f.writers[f.changeOf(receipt).Value]
+	return later != nil && write.Return.Event < later.Invoke.Event
+}
+
+// unplaced returns the first confirmed write that a chain must get, although nothing has told its position. It may return nil.
+func (f *feed) unplaced(c *chain) *history.Operation {
+	if len(c.changes) == 0 {
+		return nil
+	}
+	first := f.writers[f.changeOf(c.changes[0]).Value]
+	for _, write := range f.writes {
+		isCovered := c.from() == 1 || first != nil && first.Status == history.OK && first.Return.Event < write.Invoke.Event
+		if write.Function == publishFunction.name && write.Status == history.OK && f.positionOf(write) == 0 && isCovered {
+			return write
+		}
+	}
+	return nil
+}
+
+// awaited returns a confirmed write that a chain has still to get, or nil.
+func (f *feed) awaited(c *chain) *history.Operation {
+	next := c.from()
+	for _, op := range c.changes {
+		next = max(next, f.changeOf(op).Position+1)
+	}
+	if i := slices.IndexFunc(f.writes, func(write *history.Operation) bool { return f.positionOf(write) >= next }); i >= 0 && next > 0 {
+		return f.writes[i]
+	}
+	return f.unplaced(c)
+}
+
+// silence returns the verdict for a chain that has not got a write so far.
+func (f *feed) silence(c *chain, write *history.Operation) verdict {
+	const harm = "a subscriber falls silent"
+	waited := (f.cluster.now() - f.cluster.quiet()).Round(time.Second)
+	err := contradiction{fmt.Sprintf("%s has not got this write", c.last.Process), valueOf(write), write, c.last}
+	return verdict{check: checkKeepsUp, harm: harm, err: fmt.Errorf("%s %v after the faults\n%w", harm, waited, err), ahead: open}
+}

@@ -1,0 +1,415 @@
+package workload
+
+import (
+	"cmp"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/hmdsefi/faultline/history"
+)
+
+// Set is a set that is empty at first, such as the keys of a store that begin with "member". Members consist of letters, digits and
+// hyphens. Each is added once, and removed at most once.
+//
+// A listing need not be a snapshot. It must have each member that was there all the time, and none that was not there at any time.
+type Set struct {
+	// Add adds a member. Required.
+	Add func(c Call, member string) error
+	// List returns one page of the members, in any order. cursor is "" for the first page, and then what the previous page
+	// has returned as next. next is "" for the last page. Ask for small pages, so that a listing has several. Required.
+	List func(c Call, cursor string) (members []string, next string, err error)
+	// Remove removes a member, and also succeeds if it is not there. It may be nil.
+	Remove func(c Call, member string) error
+	// AtLeastOnce lets a listing have a member more than once.
+	AtLeastOnce bool
+
+	source
+}
+
+var (
+	addFunction    = function{name: "add", field: "Set.Add", isWrite: true, isRepeatable: true}
+	listFunction   = function{name: "list", field: "Set.List"}
+	removeFunction = function{name: "discard", field: "Set.Remove", isWrite: true, isRepeatable: true, isAnonymous: true}
+)
+
+const memberPrefix = "member"
+
+func (s Set) addTo(c *cluster) error {
+	if err := cmp.Or(s.mistake, required(addFunction, listFunction, s.Add != nil, s.List != nil)); err != nil {
+		return err
+	}
+	return c.addObject(&set{Set: s, cluster: c}, fmt.Sprint(s.requests, s.Remove != nil), addFunction, removeFunction)
+}
+
+type set struct {
+	Set
+	cluster *cluster
+	adds    int      // that have ended
+	present []string // the confirmed members that no client has begun to remove
+	pages   int      // of the latest listing
+}
+
+func (*set) name() string { return "Set" }
+
+func (s *set) checks() []string { return levelChecks(s.cluster.opt.Level) }
+
+func (s *set) judge(h hearing) verdict { return h.climb(s) }
+
+func (*set) isRead(op *history.Operation) bool { return op.Function == listFunction.name }
+
+// pageRequest is the input of List. It also has what its listing has got so far.
+type pageRequest struct {
+	Cursor string `json:",omitempty"`
+
+	number  int // from 0
+	earlier []string
+	began   history.Point // of the first page
+}
+
+func (p pageRequest) String() string {
+	if p.number == 0 {
+		return "page 1"
+	}
+	return fmt.Sprintf("page %d from %q", p.number+1, p.Cursor)
+}
+
+func (pageRequest) values() []string { return nil }
+
+// page is the output of List.
+type page struct {
+	Members entries
+	Next    string `json:",omitempty"`
+}
+
+func (p page) values() []string { return p.Members }
+
+func (p page) String() string {
+	if p.Next == "" {
+		return p.Members.String()
+	}
+	return p.Members.String() + " and more"
+}
+
+// listing is a chain of pages.
+type listing struct {
+	last    *history.Operation
+	members []string
+	began   history.Point
+}
+
+// listingOf returns what the pages up to a successful page have had.
+func listingOf(op *history.Operation) listing {
+	request := argumentsOf[pageRequest](op)
+	l := listing{last: op, members: slices.Concat(request.earlier, outputOf[page](op).Members), began: request.began}
+	if request.number == 0 || op.Invoke == (history.Point{}) { // see [fromTheStart]
+		l.began = op.Invoke
+	}
+	return l
+}
+
+func isLastPage(op *history.Operation) bool {
+	p, isPage := op.Output.(page)
+	return isPage && p.Next == ""
+}
+
+// isEndless reports whether a listing has far more pages than the set has members. A page may be empty.
+func (s *set) isEndless(op *history.Operation) bool {
+	const emptyPages = 200
+	return argumentsOf[pageRequest](op).number > 2*s.adds+emptyPages
+}
+
+// nextPage returns the request that follows a successful page, or nil.
+func (s *set) nextPage(op *history.Operation) *pageRequest {
+	if isLastPage(op) || s.isEndless(op) {
+		return nil
+	}
+	sofar := listingOf(op)
+	return &pageRequest{Cursor: outputOf[page](op).Next, number: argumentsOf[pageRequest](op).number + 1, earlier: sofar.members, began: sofar.began}
+}
+
+func (s *set) page(request pageRequest) operation {
+	return operation{object: s, function: listFunction, args: request, call: func(c Call) (any, error) {
+		members, next, err := s.List(c, request.Cursor)
+		return page{append(entries{}, members...), next}, err // the history keeps it
+	}}
+}
+
+// list returns a page that the other pages follow.
+func (s *set) list(request pageRequest) operation {
+	op := s.page(request)
+	op.then = func(done *history.Operation) *operation {
+		if next := s.nextPage(done); next != nil {
+			return new(s.list(*next))
+		}
+		return nil
+	}
+	return op
+}
+
+func (s *set) change(f function, do func(Call, string) error, member string) operation {
+	op := operation{object: s, function: f, args: element(member), call: withoutOutput(func(c Call) error { return do(c, member) })}
+	if s.pages <= cheapListing {
+		op.readBack = new(s.list(pageRequest{}))
+	}
+	return op
+}
+
+func (s *set) add(id string) operation { return s.change(addFunction, s.Add, unique(memberPrefix, id)) }
+
+func (s *set) remove(member, id string) operation {
+	op := s.change(removeFunction, s.Remove, member)
+	op.substitute = new(s.add(id))
+	return op
+}
+
+// cheapListing is the number of pages above which clients list less often.
+const cheapListing = 4
+
+func (s *set) random(r *rand.Rand, id string) operation {
+	if r.IntN(2*max(s.pages, cheapListing)) < cheapListing {
+		return s.list(pageRequest{})
+	}
+	return s.write(r, id, false)
+}
+
+// write keeps the set small, if it can remove members.
+func (s *set) write(r *rand.Rand, id string, _ bool) operation {
+	const usualSize = 12
+	if i := r.IntN(2 * usualSize); s.Remove != nil && i < len(s.present) {
+		member := s.present[i]
+		s.present = slices.Delete(s.present, i, i+1)
+		return s.remove(member, id)
+	}
+	return s.add(id)
+}
+
+func (s *set) learn(op *history.Operation) {
+	switch {
+	case op.Function == addFunction.name:
+		s.adds++
+		if op.Status == history.OK {
+			s.present = append(s.present, elementOf(op))
+		}
+	case op.Function == removeFunction.name && op.Status == history.Fail && !slices.Contains(s.present, elementOf(op)):
+		s.present = append(s.present, elementOf(op))
+	case isLastPage(op):
+		s.pages = argumentsOf[pageRequest](op).number + 1
+	}
+}
+
+func (s *set) rehearse(r *rehearsal) error {
+	var want []string
+	expectListing := func(after string) {
+		r.expect(s.list(pageRequest{}), fmt.Sprintf("%q %s", want, after), func([]string) bool { return true })
+		if r.mistake == nil {
+			r.mistake = r.await(func(waited time.Duration) error { return s.compareListing(r, want, after, waited) })
+		}
+	}
+	expectListing("at first")
+	for _, adds := range []int{1, 2, 9} {
+		for range adds {
+			op := s.add(r.nextID())
+			r.succeed(op)
+			want = append(want, op.value())
+		}
+		expectListing("after they were added")
+	}
+	if s.Remove != nil {
+		r.succeed(s.remove(want[0], r.nextID()))
+		want = want[1:]
+		expectListing("after another member was removed")
+	}
+	r.simulator(func() { s.present = nil })
+	return r.mistake
+}
+
+// compareListing returns an error unless a listing has exactly some members.
+func (s *set) compareListing(r *rehearsal, want []string, after string, waited time.Duration) error {
+	op := s.list(pageRequest{})
+	op.isRight = func([]string) bool { return true }
+	got := r.callAny(0, op)
+	if got.err != nil {
+		return fmt.Errorf("%s fails after %v:\n%s", listFunction.field, waited, r.describe(got))
+	}
+	members := slices.Compact(slices.Sorted(slices.Values(listingOf(got.Operation).members)))
+	if !isLastPage(got.Operation) || !slices.Equal(members, slices.Sorted(slices.Values(want))) {
+		return fmt.Errorf("the pages of %s do not have %q %s, but %q; this is their last call after %v:\n%s",
+			listFunction.field, want, after, members, waited, r.describe(got))
+	}
+	return nil
+}
+
+// parts reads each page by itself, so that a rate limit does not start the listing again.
+func (s *set) parts() []part {
+	return []part{{read: func(v *visit) (any, error) {
+		var got result
+		for request := new(pageRequest); request != nil; {
+			if got = v.call(s.page(*request)); got.err != nil {
+				return nil, got.err
+			}
+			v.client.simulator(func() { request = s.nextPage(got.Operation) })
+		}
+		return entries(slices.Compact(slices.Sorted(slices.Values(listingOf(got.Operation).members)))), nil
+	}}}
+}
+
+func (s *set) finish(a *audit) verdict {
+	var added operation
+	found := a.insist(func(id string) operation {
+		a.simulator(func() { added = s.add(id) })
+		return added
+	})
+	if found.err != nil || s.Remove == nil {
+		return found
+	}
+	a.simulator(func() { added = s.remove(added.value(), a.nextID()) })
+	return a.insist(func(string) operation { return added })
+}
+
+// life has the operations on one member that may have taken effect.
+type life struct {
+	member string
+	add    *history.Operation
+	remove *history.Operation // may be nil
+}
+
+// livesIn returns the members that may have been added, in that order.
+func livesIn(ops operations) (all []*life) {
+	byMember := map[string]*life{}
+	for op := range ops {
+		switch member := elementOf(op); {
+		case op.Status == history.Fail:
+		case op.Function == addFunction.name:
+			byMember[member] = &life{member: member, add: op}
+			all = append(all, byMember[member])
+		case op.Function == removeFunction.name && byMember[member] != nil:
+			byMember[member].remove = op
+		}
+	}
+	return all
+}
+
+func (s *set) checkWritten(ops operations) error {
+	wrote := func(op *history.Operation) (any, bool) { return elementOf(op), op.Function == addFunction.name }
+	saw := func(op *history.Operation) (all []any) {
+		for _, member := range outputOf[page](op).Members {
+			all = append(all, member)
+		}
+		return all
+	}
+	if err := onlyWritten(ops, wrote, saw); err != nil {
+		return err
+	}
+	for op := range ops {
+		if op.Status == history.OK && s.isEndless(op) {
+			return fmt.Errorf("a listing does not end: %v", op)
+		}
+		if !isLastPage(op) || s.AtLeastOnce {
+			continue
+		}
+		members := slices.Sorted(slices.Values(listingOf(op).members))
+		for i := 1; i < len(members); i++ {
+			if members[i] == members[i-1] {
+				return contradiction{"a listing has " + members[i] + " twice; set Set.AtLeastOnce if the system allows that", members[i], nil, op}
+			}
+		}
+	}
+	return nil
+}
+
+func (s *set) checkLasting(ops operations, end ending) error {
+	for op := range ops {
+		if !isLastPage(op) || !end.isFinal(op) {
+			continue
+		}
+		final := listingOf(op)
+		for _, l := range livesIn(ops) {
+			isThere := slices.Contains(final.members, l.member)
+			if !isThere && l.remove == nil && l.add.Status == history.OK && end.mustLast(l.add) {
+				return final.lacks(l.member, l.add)
+			}
+			if isThere && l.remove != nil && l.remove.Status == history.OK && end.mustLast(l.remove) && s.hasSeenAdd(l) {
+				return final.stillHas(l.member, l.remove)
+			}
+		}
+	}
+	return nil
+}
+
+// hasSeenAdd reports whether the server that has removed a member must have known of it.
+func (s *set) hasSeenAdd(l *life) bool {
+	return s.cluster.opt.Level != Eventual || inputOf(l.add).Node == inputOf(l.remove).Node && s.cluster.mustLast(l.add)
+}
+
+// checkOrder checks each member by itself: it appears once, and vanishes at most once.
+func (s *set) checkOrder(ops operations, _ linearizer) error {
+	var listings []listing
+	var has []map[string]bool
+	for op := range ops {
+		if isLastPage(op) {
+			listings = append(listings, listingOf(op))
+		}
+	}
+	for _, l := range listings {
+		members := map[string]bool{}
+		for _, member := range l.members {
+			members[member] = true
+		}
+		has = append(has, members)
+	}
+	for _, l := range livesIn(ops) {
+		if err := l.check(listings, func(i int) bool { return has[i][l.member] }); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// check compares the life of a member with the listings. isIn says whether one of them has it.
+func (l *life) check(listings []listing, isIn func(i int) bool) error {
+	appeared := firstToEnd(nil, l.add)
+	for i, list := range listings {
+		if isIn(i) {
+			appeared = firstToEnd(appeared, list.last)
+		}
+	}
+	vanished := firstToEnd(nil, l.remove)
+	for i, list := range listings {
+		switch {
+		case isIn(i) || !list.follows(appeared):
+		case l.remove == nil || l.remove.Invoke.Event > list.last.Return.Event:
+			return list.lacks(l.member, appeared)
+		default:
+			vanished = firstToEnd(vanished, list.last)
+		}
+	}
+	for i, list := range listings {
+		if isIn(i) && list.follows(vanished) {
+			return list.stillHas(l.member, vanished)
+		}
+	}
+	return nil
+}
+
+// firstToEnd returns the operation that has succeeded first, or nil. a has succeeded, unless it is nil.
+func firstToEnd(a, b *history.Operation) *history.Operation {
+	if b == nil || b.Status != history.OK || a != nil && a.Return.Event <= b.Return.Event {
+		return a
+	}
+	return b
+}
+
+// follows reports whether the listing has begun after the end of an operation, which may be nil.
+func (l listing) follows(op *history.Operation) bool {
+	return op != nil && op.Return.Event < l.began.Event
+}
+
+func (l listing) lacks(member string, proof *history.Operation) error {
+	return contradiction{fmt.Sprintf("a listing that began at %v lacks %s, which no client had removed", l.began.Time, member), member, proof, l.last}
+}
+
+func (l listing) stillHas(member string, proof *history.Operation) error {
+	return contradiction{fmt.Sprintf("a listing that began at %v has %s, which was gone by then", l.began.Time, member), member, proof, l.last}
+}
