@@ -73,11 +73,12 @@ type cluster struct {
 	parts *world.World
 	opt   Options
 
-	servers      []*kernel.Node
-	names        []string // of the servers
-	hasCallbacks bool     // the servers are callback nodes, and so are the clients
-	lessons      *lessons
-	times        times
+	servers       []*kernel.Node
+	names         []string // of the servers
+	hasCallbacks  bool     // the servers are callback nodes, and so are the clients
+	testsServices bool     // the world has no servers but ready-made services
+	lessons       *lessons
+	times         times
 
 	objects []object
 	outline string        // says which functions and requests the objects have
@@ -135,6 +136,12 @@ func (c *cluster) configure(workloads []Workload) error {
 
 func (c *cluster) findServers() error {
 	all := c.parts.Machines
+	services := c.parts.Services.Names() // they all speak TCP
+	if c.testsServices = len(all.Group(machines.Servers)) == 0; c.testsServices {
+		for _, name := range services {
+			all.Join(machines.Servers, all.Of(all.Sim.Node(name)))
+		}
+	}
 	servers := all.Group(machines.Servers)
 	if c.opt.Servers != nil {
 		servers = nil
@@ -151,9 +158,12 @@ func (c *cluster) findServers() error {
 	if len(servers) == 0 {
 		return errors.New("there are no servers; add them before the workload")
 	}
-	c.hasCallbacks = servers[0].Kind == machines.Callback
+	isCallback := func(m *machines.Machine) bool {
+		return m.Kind == machines.Callback && !slices.Contains(services, m.Name())
+	}
+	c.hasCallbacks = isCallback(servers[0])
 	for _, m := range servers {
-		if isCallback := m.Kind == machines.Callback; isCallback != c.hasCallbacks {
+		if isCallback(m) != c.hasCallbacks {
 			return fmt.Errorf("only one of %s and %s is a callback node, and a client cannot call both; set Options.Servers", servers[0].Name(), m.Name())
 		}
 		c.servers, c.names = append(c.servers, m.Node), append(c.names, m.Name())
@@ -176,7 +186,14 @@ func (c *cluster) addObject(o object, outline string, writes ...function) error 
 
 func (c *cluster) setDefaults() {
 	c.parts.Budget, c.parts.Plan.MayStall = defaultBudget, !c.opt.promises(Progress)
-	c.parts.Plan.SetDefaultRules(slices.Concat(fault.Default(), fault.LongOutages()))
+	rules := slices.Concat(fault.Default(), fault.LongOutages())
+	if c.testsServices { // their data is not on a simulated disk
+		rules = slices.DeleteFunc(rules, func(r fault.Rule) bool {
+			kind, _ := r.Kind.Info()
+			return kind.Area == fault.AreaDisk
+		})
+	}
+	c.parts.Plan.SetDefaultRules(rules)
 	if c.parts.Plan.IsDefault {
 		c.parts.Plan.SetOwnLengths(c.times.faultPhase, c.times.takeover)
 	}

@@ -13,11 +13,11 @@
 //
 // # Workloads
 //
-// [Keys], [Counter], [Log], [Queue] and [Lock] each have one function for each operation. [HTTP] writes those functions from
-// requests. For gRPC, a client library or callback nodes, write them yourself: each gets a [Call] that names its server.
+// [Keys], [Counter], [Log], [Queue], [Lock], [Set], [Stream] and [Transactions] each have one function for each operation.
+// [HTTP] writes those functions from requests, and [SQL] from a database. For gRPC, a client library or callback nodes, write them yourself: each gets a [Call] that names its server.
 // [Connection] keeps their connections.
 // An error is an unknown outcome, unless [Refused] has marked it or nothing was sent. [Admin] adds an administrative
-// operation, such as a snapshot.
+// operation, such as a snapshot. [Deduplicated] lets clients repeat their writes.
 //
 // # Promises
 //
@@ -40,6 +40,6 @@
 //
 // # Limits
 //
-// There are no transactions and no watches. Progress counts a majority of all servers of the world, so drop it for a system
+// No transaction reads a range. Progress counts a majority of all servers of the world, so drop it for a system
 // with shards or with servers of several kinds.
 package workload

@@ -15,7 +15,8 @@ type Options struct {
 	Level Level
 	// Without drops promises that every level makes, such as Persistence|Progress.
 	Without Promise
-	// Servers are the nodes that clients call. Nil means all servers that the setup has added so far.
+	// Servers are the nodes that clients call. Nil means all servers that the setup has added so far. Without any, it means
+	// the ready-made services, such as a database.
 	Servers []*faultline.Node
 
 	// State returns a digest of one server's own state, such as the index of its last applied entry. It may be nil. After

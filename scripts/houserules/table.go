@@ -119,7 +119,7 @@ var table = map[string]moduleRule{
 		siblings: []string{"fault", "faultline", "scenario"},
 	},
 	"docs/examples/services": {
-		siblings: []string{"artifact", "fault", "faultline", "scenario", "services/postgres", "services/mysql", "services/redis", "services/kafka", "services/s3"},
+		siblings: []string{"artifact", "fault", "history", "check", "faultline", "scenario", "workload", "services/postgres", "services/mysql", "services/redis", "services/kafka", "services/s3"},
 		external: []string{"github.com/antithesishq/antithesis-sdk-go", "github.com/aws/aws-sdk-go-v2", "github.com/aws/aws-sdk-go-v2/service/s3", "github.com/jackc/pgx/v5", "github.com/pressly/goose/v3", "github.com/redis/go-redis/v9",
 			"github.com/go-sql-driver/mysql", "github.com/riverqueue/river", "github.com/riverqueue/river/riverdriver/riverpgxv5", "github.com/segmentio/kafka-go", "github.com/twmb/franz-go",
 			"github.com/coder/websocket", "github.com/gorilla/websocket", "google.golang.org/grpc", "google.golang.org/protobuf"},
