@@ -84,9 +84,9 @@ type Options struct {
 	// Timeout is the real time after which an event or a check is reported as hanging. 0 means 20 seconds. The checkers of the module check may
 	// take 15 times as long.
 	Timeout time.Duration
-	// ShrinkBudget limits the real time for shrinking a failure. Shrinking does simulated work worth half
-	// that time, so its result is the same on every machine. Explaining the result can take another
-	// quarter. 0 means 40 seconds; negative means no shrinking. A scenario counts only the work.
+	// ShrinkBudget is about the CPU time for shrinking a failure. It is counted in simulated work, so the result
+	// is the same on every machine. A watchdog stops shrinking after twice that CPU time, and the output then says so.
+	// 0 means 40 seconds, and a negative value turns shrinking off.
 	ShrinkBudget time.Duration
 	// Artifacts is the directory for the artifact directories of failing seeds. Empty means [artifact.DefaultRoot], which is
 	// "faultline" in the system's directory for temporary files unless that

@@ -84,7 +84,7 @@ func TestTraceIsConsistent(t *testing.T) {
 			}
 			last = r
 		}
-		if n, err := readTrace(s.trace.kept); err != nil || n != int(s.RecordCount()) {
+		if n, err := readTrace(keptBytes(s)); err != nil || n != int(s.RecordCount()) {
 			t.Errorf("seed %d: %d records, %v", seed, n, err)
 		}
 		want(t, "slots in use", len(s.slab.slots)-len(s.slab.free) <= s.Pending(), true)

@@ -25,6 +25,9 @@ type Failure struct {
 	Node    string // node that the event ran on, may be empty
 	Stack   string // stack of the code that panicked, may be empty
 	Facts   *Facts `json:"-"` // tell it from failures with a like message; may be nil
+
+	// Violated is when the run could no longer pass, if a check at its end has found that out. Otherwise it is 0.
+	Violated Time `json:",omitempty"`
 }
 
 // Facts are what is known of a failure beside its message. They are not in the trace.

@@ -53,7 +53,7 @@ func TestFormReadsAsEmit(t *testing.T) {
 	if f := s.Failure(); f != nil {
 		t.Fatal(f)
 	}
-	if n, err := readTrace(s.trace.kept); err != nil || n != int(s.RecordCount()) {
+	if n, err := readTrace(keptBytes(s)); err != nil || n != int(s.RecordCount()) {
 		t.Errorf("read %d records of %d: %v", n, s.RecordCount(), err)
 	}
 	var last string
@@ -78,7 +78,7 @@ func TestFormInARecord(t *testing.T) {
 	e.Int(k, 2).Done()
 	f.Emit(nil, 3)
 	s.Run()
-	if n, err := readTrace(s.trace.kept); err != nil || n != 2 {
+	if n, err := readTrace(keptBytes(s)); err != nil || n != 2 {
 		t.Errorf("read %d records, want 2: %v", n, err)
 	}
 	want(t, "records", len(lines(s)), 2)
@@ -98,7 +98,7 @@ func TestFormMisuse(t *testing.T) {
 	s.At(1, func() { f.Emit(nil, 1) })
 	s.Run()
 	mustContain(t, s.Failure().Error(), `a record of kind "short" was given 1 values; its form has 2 attributes, give one value for each`)
-	if n, err := readTrace(s.trace.kept); err != nil || n != int(s.RecordCount()) {
+	if n, err := readTrace(keptBytes(s)); err != nil || n != int(s.RecordCount()) {
 		t.Errorf("read %d records of %d: %v", n, s.RecordCount(), err)
 	}
 }

@@ -50,7 +50,7 @@ func TestAnnotationsAreBounded(t *testing.T) {
 	for range 4 {
 		s.Annotate("content", half)
 	}
-	if len(s.trace.notes) != 2 {
-		t.Errorf("%d halves of the limit are kept, want 2", len(s.trace.notes))
+	if len(s.trace.notes[0]) != 2 {
+		t.Errorf("%d halves of the limit are kept, want 2", len(s.trace.notes[0]))
 	}
 }

@@ -61,9 +61,9 @@ func (a Attr) Value() string {
 
 // Get returns the attribute with that key.
 func (r *Record) Get(key string) (Attr, bool) {
-	for _, a := range r.Attrs {
-		if a.Key == key {
-			return a, true
+	for i := range r.Attrs {
+		if r.Attrs[i].Key == key {
+			return r.Attrs[i], true
 		}
 	}
 	return Attr{}, false
@@ -75,15 +75,12 @@ func (r *Record) Get(key string) (Attr, bool) {
 func (s *Sim) Records() iter.Seq[Record] {
 	s.trace.flush()
 	return func(yield func(Record) bool) {
-		d := decoder{s: s, b: s.trace.kept, notes: s.trace.notes}
-		for len(d.b) > 0 {
-			switch entry := d.uvarint(); entry {
-			case entrySym:
-				d.text()
-			case entryForm:
-				d.skipForm()
-			default:
-				d.record(entry - entryRecord)
+		d := decoder{s: s, notes: s.trace.notes.reader()}
+		for _, d.b = range s.trace.kept {
+			for len(d.b) > 0 {
+				if !d.entry() {
+					continue
+				}
 				if !yield(d.rec) {
 					return
 				}
@@ -103,10 +100,28 @@ type decoder struct {
 	b   []byte
 	rec Record
 
-	notes []note // of the records from here on
+	notes noteReader // of the records from here on
+}
+
+// entry reads the next entry, and reports whether it is a record.
+func (d *decoder) entry() (isRecord bool) {
+	switch entry := d.uvarint(); entry {
+	case entrySym:
+		d.text()
+	case entryForm:
+		d.skipForm()
+	default:
+		d.record(entry - entryRecord)
+		return true
+	}
+	return false
 }
 
 func (d *decoder) uvarint() uint64 {
+	if first := d.b[0]; first < 0x80 {
+		d.b = d.b[1:]
+		return uint64(first)
+	}
 	v, n := binary.Uvarint(d.b)
 	d.b = d.b[n:]
 	return v
@@ -143,8 +158,8 @@ func (d *decoder) record(head uint64) {
 	}
 	r.Attrs = r.Attrs[:0]
 	d.attrs(head)
-	for ; len(d.notes) > 0 && d.notes[0].index == r.Index; d.notes = d.notes[1:] {
-		r.Attrs = append(r.Attrs, d.notes[0].read())
+	for n := d.notes.next(r.Index); n != nil; n = d.notes.next(r.Index) {
+		r.Attrs = append(r.Attrs, n.read())
 	}
 }
 

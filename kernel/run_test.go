@@ -126,7 +126,7 @@ func TestPanics(t *testing.T) {
 			if name == "check" {
 				want(t, "check", f.Check, "explodes")
 			}
-			if _, err := readTrace(s.trace.kept); err != nil {
+			if _, err := readTrace(keptBytes(s)); err != nil {
 				t.Error(err)
 			}
 		})

@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"hash"
+	"slices"
 	"time"
 )
 
@@ -68,10 +69,10 @@ type tracer struct {
 	off     bool   // nothing is written: LevelOff, or the run is closed
 	buf     []byte // its first used bytes are encoded, not yet hashed
 	used    int
-	batch   int    // settle is due when used reaches it: hashBatch, or 0 with Config.Wrote
-	kept    []byte // everything, at LevelFull
-	limit   int    // of kept
-	cut     bool   // kept has reached its limit
+	batch   int      // settle is due when used reaches it: hashBatch, or 0 with Config.Wrote
+	kept    [][]byte // everything, at LevelFull, in blocks of whole entries
+	limit   int      // how many more bytes are kept
+	cut     bool     // kept has reached its limit
 	sum     hash.Hash
 	room    []byte // for digests
 	syms    map[string]Sym
@@ -80,7 +81,7 @@ type tracer struct {
 	records uint64
 	last    moment // of the last record
 	open    opened // the record being written
-	notes   []note // texts of records, in the records' order
+	notes   notes  // texts of records, in the records' order
 	noted   int    // bytes of them
 }
 
@@ -333,11 +334,11 @@ func (t *tracer) abandon() {
 func (t *tracer) flush() {
 	full := t.buf[:t.used]
 	t.sum.Write(full)
-	if t.level == LevelFull && !t.cut {
-		if len(t.kept)+len(full) > t.limit {
+	if t.level == LevelFull && !t.cut && len(full) > 0 {
+		if len(full) > t.limit {
 			t.cut = true
 		} else {
-			t.kept = append(t.kept, full...)
+			t.kept, t.limit = append(t.kept, slices.Clone(full)), t.limit-len(full)
 		}
 	}
 	t.used = 0

@@ -176,12 +176,12 @@ func TestTraceDefinesFirst(t *testing.T) {
 	}
 	n.Kill() // an inert record with a new symbol
 	s.Run()
-	records, err := readTrace(s.trace.kept)
+	records, err := readTrace(keptBytes(s))
 	if err != nil {
 		t.Error(err)
 	}
 	want(t, "records", records, int(s.RecordCount()))
-	want(t, "hash", s.Hash(), sha256.Sum256(s.trace.kept))
+	want(t, "hash", s.Hash(), sha256.Sum256(keptBytes(s)))
 }
 
 // TestHashSeesLastSymbol: a word that is first used in the last record counts.
@@ -242,7 +242,7 @@ func TestHashIsTheSameAtAllLevels(t *testing.T) {
 	defer a.Close()
 	defer b.Close()
 	want(t, "hash", a.Hash(), b.Hash())
-	want(t, "hash of what is kept", b.Hash(), sha256.Sum256(b.trace.kept))
+	want(t, "hash of what is kept", b.Hash(), sha256.Sum256(keptBytes(b)))
 	want(t, "kept at LevelHash", len(a.trace.kept), 0)
 	off := New(Config{Level: LevelOff})
 	off.Log("x", Str("key", "v"))
@@ -265,7 +265,7 @@ func TestAbandonedRecord(t *testing.T) {
 		s := New(Config{Level: LevelFull})
 		s.After(1, func() { f(s) })
 		goexit(func() { s.Run() })
-		if _, err := readTrace(s.trace.kept); err != nil {
+		if _, err := readTrace(keptBytes(s)); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
 		text := strings.Join(lines(s), "\n")
@@ -294,13 +294,13 @@ func TestTraceCut(t *testing.T) {
 	kept := len(lines(cut))
 	want(t, "cut", cut.TraceCut(), true)
 	want(t, "whole is cut", whole.TraceCut(), false)
-	if kept == 0 || kept == 5000 || len(cut.trace.kept) > cut.trace.limit {
-		t.Errorf("%d records in %d bytes were kept", kept, len(cut.trace.kept))
+	if kept == 0 || kept == 5000 || len(keptBytes(cut)) > 3*hashBatch {
+		t.Errorf("%d records in %d bytes were kept", kept, len(keptBytes(cut)))
 	}
 	want(t, "hash", cut.Hash(), whole.Hash())
 	want(t, "records", cut.RecordCount(), 5000)
 	want(t, "whole", len(lines(whole)), 5000)
-	if !bytes.HasPrefix(whole.trace.kept, cut.trace.kept) {
+	if !bytes.HasPrefix(keptBytes(whole), keptBytes(cut)) {
 		t.Error("what was kept is not the beginning of the trace")
 	}
 }
@@ -353,3 +353,5 @@ func TestDecoderRandom(t *testing.T) {
 	}
 	want(t, "records", i, 500)
 }
+
+func keptBytes(s *Sim) []byte { return bytes.Join(s.trace.kept, nil) }

@@ -34,6 +34,9 @@ func oddArrivals(a *artifact.Artifact, operations []int, to uint64) ([]uint64, e
 		case "net/delay":
 			held[passage(&r)] = true
 		case "net/deliver":
+			if _, isCopy := r.Get("copy"); len(held) == 0 && !isCopy {
+				continue
+			}
 			name := passage(&r)
 			if !held[name] && phrase.Attr(&r, "copy") == "" {
 				continue

@@ -71,6 +71,9 @@ func (p *payload) trace(a *artifact.Artifact, skip int) error {
 	return nil
 }
 
+// quickCompression is a level of flate. The default takes far longer, and saves little.
+const quickCompression = 3
+
 // encode returns head and columns: deflated, in base64. The plain form starts
 // with the length of the head as 32 bits, little end first.
 func (p *payload) encode(head *pageHead) (string, error) {
@@ -83,7 +86,7 @@ func (p *payload) encode(head *pageHead) (string, error) {
 		return "", fmt.Errorf("timeline: the head of the page: %w", err)
 	}
 	var b bytes.Buffer
-	w, _ := flate.NewWriter(&b, flate.DefaultCompression) // the level is valid, and a buffer takes everything
+	w, _ := flate.NewWriter(&b, quickCompression) // the level is valid, and a buffer takes everything
 	for _, part := range append([][]byte{binary.LittleEndian.AppendUint32(nil, uint32(len(text))), text}, columns...) {
 		_, _ = w.Write(part)
 	}

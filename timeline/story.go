@@ -82,6 +82,9 @@ func SpaceTime(a *artifact.Artifact, maxSteps int) ([]byte, error) {
 
 // readable returns the error of reading the trace.
 func readable(a *artifact.Artifact) error {
+	if a.Dir == "" { // it is in memory
+		return nil
+	}
 	for _, err := range a.Records() {
 		if err != nil {
 			return err

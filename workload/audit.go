@@ -18,6 +18,9 @@ type audit struct {
 	isDone   bool
 	verdict  verdict // so far
 
+	overdue      verdict       // the first verdict with the present harm that has come after times.within
+	overdueSince time.Duration // when it has come; 0 if there is none
+
 	hasDiffered    bool          // the servers have returned different values, or have lacked a write
 	settledAt      time.Duration // when they have last been read
 	hasComparedAll bool          // every server has shown every part
@@ -33,10 +36,13 @@ func (c *cluster) addAudit() {
 		a.run()
 	})
 	c.parts.IsBusy, c.parts.Unsettled = a.isAtWork, func() error { return a.verdict.err }
+	c.parts.OverdueSince = a.whenOverdue
 	caughtUp := c.world.Reachable("a server has to catch up")
 	for _, name := range c.checks() {
 		c.parts.Checks.FinalAtAnyLength(name, func() error {
-			if !a.isDone {
+			if a.whenOverdue() > 0 {
+				a.verdict = a.overdue
+			} else if !a.isDone {
 				a.isDone, a.verdict = true, verdict{check: checkResponds, harm: "the final reads do not end", err: a.whyUnfinished()}
 			}
 			if name == a.verdict.check {
@@ -54,6 +60,26 @@ func (c *cluster) addAudit() {
 // isAtWork reports whether the audit will still come to a verdict.
 func (a *audit) isAtWork() bool {
 	return !a.isDone && !a.isHung(4*a.timeout) && a.client != nil && a.client.Node().Alive()
+}
+
+// note takes the latest verdict. Call it within the simulator.
+func (a *audit) note(found verdict) {
+	a.verdict = found
+	isNew := found.check != a.overdue.check || found.harm != a.overdue.harm || found.object != a.overdue.object
+	switch {
+	case found.err == nil:
+		a.overdue, a.overdueSince = verdict{}, 0
+	case isNew && a.now() >= a.quiet()+a.times.within:
+		a.overdue, a.overdueSince = found, a.now()
+	}
+}
+
+// whenOverdue is [world.World.OverdueSince].
+func (a *audit) whenOverdue() time.Duration {
+	if !a.isDone && !a.isAtWork() {
+		return 0
+	}
+	return a.overdueSince
 }
 
 // bound returns how long the system may take to recover.
@@ -76,7 +102,10 @@ func (a *audit) run() {
 		a.deadline = a.now() + a.bound()
 		found = a.writeAgain()
 	}
-	a.simulator(func() { a.isDone, a.verdict = true, found })
+	a.simulator(func() {
+		a.isDone = true
+		a.note(found)
+	})
 }
 
 // awaitSilence waits until the calls of the other clients have returned.
@@ -109,7 +138,7 @@ func (a *audit) settle() (found verdict) {
 		}
 		a.simulator(func() {
 			found = weakest(a.judge(s.readings(), unsettled))
-			a.verdict = found
+			a.note(found)
 		})
 		if unsettled.err == nil && found.ahead != decided { // a confirmed write may still show
 			a.hasDiffered = true
@@ -252,7 +281,7 @@ func (a *audit) writeAgain() (found verdict) {
 	a.deadline = a.now() + a.bound()
 	a.repeat(func() bool {
 		found = a.askAll(s, true)
-		a.simulator(func() { a.verdict = found })
+		a.simulator(func() { a.note(found) })
 		return found.err == nil
 	})
 	return found
@@ -278,7 +307,7 @@ func (a *audit) tryWrite(op operation) (err error) {
 		err = errors.New(got.String())
 		found = a.unwritable(err)
 	}
-	a.simulator(func() { a.verdict = found })
+	a.simulator(func() { a.note(found) })
 	return err
 }
 

@@ -3,6 +3,7 @@ package workload_test
 import (
 	"fmt"
 	"hash/crc32"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -403,7 +404,7 @@ func TestLimitOfEventsSaysWhatHasNotRecovered(t *testing.T) {
 		w.Faults(nil)
 		w.Script(killOf("n3"))
 	})
-	if err != nil || out.Failure == nil || out.Failure.Kind != faultline.KindLimit || !strings.Contains(out.Failure.Message, "return different values") {
+	if err != nil || out.Failure == nil || !regexp.MustCompile(`(?s)return different values.*Options.MaxEvents`).MatchString(out.Failure.Message) {
 		t.Errorf("the run ends with %v, %v", out.Failure, err)
 	}
 }

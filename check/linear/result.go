@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/hmdsefi/faultline/history"
 	"github.com/hmdsefi/faultline/human"
@@ -223,6 +224,14 @@ func (r *Result) key() string {
 
 // Violation is the error for a history that is not linearizable, or is undecided.
 type Violation struct{ *Result }
+
+// Time returns when the operation that cannot be placed has returned. Later operations cannot make the history linearizable.
+func (v *Violation) Time() time.Duration {
+	if v.Op == nil {
+		return 0
+	}
+	return v.Op.Return.Time
+}
 
 // Error returns the same text as [Result.String].
 func (v *Violation) Error() string { return v.String() }

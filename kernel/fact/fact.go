@@ -83,8 +83,12 @@ func (k Key[T]) Attr(value T) kernel.Attr {
 // Of returns a fact of a record. ok is false if the record lacks it.
 func (k Key[T]) Of(r *kernel.Record) (value T, ok bool) {
 	a, ok := r.Get(string(k))
-	ok = ok && json.Unmarshal([]byte(a.Text), &value) == nil
-	return value, ok
+	if !ok {
+		return value, false
+	}
+	decoded := new(T) // only now, because most records lack most facts
+	ok = json.Unmarshal([]byte(a.Text), decoded) == nil
+	return *decoded, ok
 }
 
 // IsKey reports whether an attribute with this key holds a fact.

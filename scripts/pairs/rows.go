@@ -85,11 +85,12 @@ func server(name, pkg, test, seeds string) job {
 
 // The jobs of several rows.
 var (
-	etcd     = server("etcd", "harness-etcd", "TestCluster", "30")
-	nats     = server("nats", "harness-nats", "TestCluster", "80")
-	longRun  = programs("long-run", apart, "1x", 2)
-	suite    = job{name: "suite", pkg: "scripts/pairs/testdata/suite", method: gated, rounds: 3}
-	raftCost = pair("raft-cpu", raft, "20x", 5)
+	etcd        = server("etcd", "harness-etcd", "TestCluster", "30")
+	nats        = server("nats", "harness-nats", "TestCluster", "80")
+	longRun     = programs("long-run", apart, "1x", 2)
+	suite       = job{name: "suite", pkg: "scripts/pairs/testdata/suite", method: gated, rounds: 3}
+	longFailure = programs("failure-long", together, "1x", 1)
+	raftCost    = pair("raft-cpu", raft, "20x", 5)
 )
 
 // rows is the table that the performance of the repository is held to. A gate refuses a regression.
@@ -126,6 +127,11 @@ var rows = []row{
 	{"equal-load", programs("equal-load", apart, "1x", 3), cpuTime, ofBaseline, 1.1, "CPU per event with 500 nodes / with 50, at equal load"},
 	{"long-cpu", longRun, cpuTime, 11, 10, "CPU of 1,000 virtual seconds / of 100"},
 	{"long-memory", longRun, peakBytes, 1.2, 1, "peak memory of 1,000 virtual seconds / of 100"},
+	{"failure-long", longFailure, cpuTime, 4, 2, "CPU that a failure adds to its run of 1.1 million events, without a budget for shrinking / that run"},
+	{"failure-short", programs("failure-short", together, "1x", 3), cpuTime, 4, 2, "the same with a tenth of the events"},
+	{"failure-memory", longFailure, peakBytes, 1, 0.5, "peak memory of the long failure / 1 GiB"},
+	{"shrink-long", programs("shrink-long", together, "1x", 1), cpuTime, 4, 2, "CPU that the long failure adds beyond a budget of five seconds / its run"},
+	{"shrink-short", programs("shrink-short", together, "1x", 1), cpuTime, 4, 2, "the same with a tenth of the events"},
 	{"file-memory", programs("file-memory", together, "1x", 1), peakBytes, 2.5, 1.1, "peak memory / the 320 MB in simulated files"},
 	{"log-capture", programs("log-capture", together, "60x", 1), cpuTime, 1.03, 1.01, "CPU of a passing seed that logs each request / with the lines dropped in the program"},
 	{"edit-loop", job{name: "edit-loop", pkg: accounts, method: edited, test: "TestAccounts", rounds: 3}, cpuTime, 2.2, 1.5, "CPU from a one-line edit to the verdict of one seed / plain go test"},

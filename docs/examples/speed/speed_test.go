@@ -126,6 +126,10 @@ func BenchmarkPair(b *testing.B) {
 	b.Run("equal-load/base", mesh{nodes: 50, duration: 20 * time.Second, extraClients: 9}.perEvent)
 	b.Run("long-run/ours", mesh{nodes: 5, duration: 1000 * time.Second}.perRun)
 	b.Run("long-run/base", mesh{nodes: 5, duration: 100 * time.Second}.perRun)
+	b.Run("failure-long", failing{longFailure, time.Millisecond}.compare)
+	b.Run("failure-short", failing{shortFailure, time.Millisecond}.compare)
+	b.Run("shrink-long", failing{longFailure, 5 * time.Second}.compare)
+	b.Run("shrink-short", failing{shortFailure, 5 * time.Second}.compare)
 	b.Run("file-memory", fileMemory)
 	b.Run("log-capture", logCapture)
 	b.Run("workers-cpu", workersCPU)
@@ -230,7 +234,11 @@ func inBubble(b *testing.B, f func()) {
 
 // asTest runs what needs a test from a benchmark.
 func asTest(b *testing.B, f func(t *testing.T)) {
-	if !testing.RunTests(func(string, string) (bool, error) { return true, nil }, []testing.InternalTest{{Name: "TestPair", F: f}}) {
+	if !passes(f) {
 		b.Fatal("the test has failed")
 	}
+}
+
+func passes(test func(t *testing.T)) bool {
+	return testing.RunTests(func(string, string) (bool, error) { return true, nil }, []testing.InternalTest{{Name: "TestPair", F: test}})
 }

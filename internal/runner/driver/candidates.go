@@ -33,7 +33,7 @@ func (w *worker) tryCandidate(request *candidateRequest) *candidateReply {
 		w.T.Run("candidate", func(t *testing.T) {
 			x := w.runner.forShrinker(t, run.Config{})(schedule, request.Options)
 			if f := x.Failure; f == nil || !w.runner.leakedGoroutine && utf8.ValidString(f.Check+f.Message) { // JSON would change other text
-				reply = &candidateReply{Trial: shrinker.Trial{Failure: f, Work: x.Work()}, Hash: x.End.Hash}
+				reply = &candidateReply{Trial: shrinker.TrialOf(x), Hash: x.End.Hash}
 				if f != nil {
 					reply.Facts = f.Facts
 				}

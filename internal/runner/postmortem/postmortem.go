@@ -8,7 +8,6 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/runner/env"
-	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/pins"
 	"github.com/hmdsefi/faultline/internal/runner/report"
 	"github.com/hmdsefi/faultline/internal/runner/run"
@@ -90,6 +89,8 @@ type Examined struct {
 // Examine saves and shrinks the failure of a recorded run. A step that panics ends only itself.
 func (ex *Explainer) Examine(c Case, full *run.Result, f *kernel.Failure) Examined {
 	contain := ex.Reporter.Contain
+	c.Config.Patience = full.Patience
+	defer run.TightenGC(full)()
 	note := c.NotShrunk
 	var progress func(summary string) // nil unless the failure is to be shrunk
 	contain("shrinking", func() {
@@ -103,22 +104,17 @@ func (ex *Explainer) Examine(c Case, full *run.Result, f *kernel.Failure) Examin
 		}
 	})
 	contain("looking for a run that passes", func() { c.Passing = ex.passingOfReplay(c, full, f) })
-	left := ex.save(c, full, f, nil) // before shrinking, which can take long
 
 	var small *shrinker.Result
+	var left *report.Saved
 	if progress != nil {
-		memory := shrinker.NewCache(failure.Signature(f))
-		defer memory.KeepIn(left.Dir)()
-		from := shrinker.Config{Cache: memory, Fallback: earlierMinimal(left), Progress: progress, Enumerated: c.IsEnumerated}
-		small, note = ex.shrinkFailure(c, full, f, from)
-	}
-	if small != nil {
-		small.Cache = nil // a search that is resumed begins with the shrunk schedule
-		left = ex.save(c, full, f, small).OrPrevious(left)
+		small, left, note = ex.shrinkAndSave(c, full, f, progress)
+	} else {
+		left = ex.save(c, full, f, nil)
 	}
 	described := ex.describe(c, f)
 	contain("replaying the schedule", func() {
-		if small == nil && left.Dir != "" && !scheduleReplays(c.Runner, c.Config, full, f) { // the shrinker checks its own result
+		if small == nil && left.Dir != "" && ex.paysFor(full) && !scheduleReplays(c.Runner, c.Config, full, f) { // the shrinker checks its own result
 			described.PinFile, described.NoReplay = "", true
 		}
 	})
@@ -143,5 +139,17 @@ func (ex *Explainer) describe(c Case, f *kernel.Failure) report.Job {
 
 // save writes the artifact of a run. small is nil if it was not shrunk.
 func (ex *Explainer) save(c Case, x *run.Result, f *kernel.Failure, small *shrinker.Result) *report.Saved {
-	return ex.Reporter.Save(ex.describe(c, f), x, f, small)
+	j, shown := ex.describe(c, f), x
+	if small != nil {
+		shown = small.Run
+	}
+	j.OmitsViews = !ex.paysFor(shown)
+	return ex.Reporter.Save(j, x, f, small)
+}
+
+// paysFor reports whether a run is short, or the budget covers the steps that its report can do without. Those steps
+// take several times as long as the run.
+func (ex *Explainer) paysFor(x *run.Result) bool {
+	const shortRun, factor = 100_000, 4
+	return x.End.Events <= shortRun || factor*time.Duration(x.End.Events)*run.EventWork <= ex.Budget
 }

@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/actions"
 	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
@@ -23,31 +25,57 @@ import (
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
-// shrinkFailure shrinks the schedule of a recorded failure within the budget. It returns nil if
-// there is nothing to shrink; the note says why if that is unexpected.
-func (ex *Explainer) shrinkFailure(c Case, x *run.Result, f *kernel.Failure, from shrinker.Config) (*shrinker.Result, string) {
-	var small *shrinker.Result
-	var note string
+// shrinkAndSave shrinks a recorded failure, and writes its artifact. Shrinking can take long and be interrupted, so it
+// first writes an artifact with the run up to the violation. small and note are as for [Explainer.shrink].
+func (ex *Explainer) shrinkAndSave(c Case, x *run.Result, f *kernel.Failure, progress func(string)) (small *shrinker.Result, left *report.Saved, note string) {
+	memory := shrinker.NewCache(failure.Signature(f))
+	var search *shrinker.Shrinker
+	var cut *shrinker.Result
+	hasBegun := ex.Reporter.Contain("shrinking", func() {
+		from := shrinker.Config{Cache: memory, Fallback: ex.earlierMinimal(c), Progress: progress, Enumerated: c.IsEnumerated}
+		if search = ex.newSearch(c, x, f, from); from.Fallback == nil { // otherwise the artifact has a smaller run already
+			cut = search.Cut()
+		}
+	})
+	if left = ex.save(c, x, f, cut); cut != nil && left.Dir != "" {
+		_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: shrinking %s: the story so far is in %s\n", c.Subtest, filepath.Join(left.Dir, artifact.TextFile))
+	}
+	if !hasBegun {
+		return nil, left, internalError
+	}
+	defer memory.KeepIn(left.Dir)()
+	small, note = ex.shrink(c, x, search)
+	if small = cmp.Or(small, cut); small != cut {
+		small.Cache = nil // a search that is resumed begins with the shrunk schedule
+		left = ex.save(c, x, f, small).OrPrevious(left)
+	}
+	return small, left, note
+}
+
+const internalError = "an internal error, see below"
+
+// newSearch completes the configuration of a search for a smaller run.
+func (ex *Explainer) newSearch(c Case, x *run.Result, f *kernel.Failure, from shrinker.Config) *shrinker.Shrinker {
+	from.Run = c.Runner.ForShrinker(c.Config)
+	from.Unrestricted, from.Budget, from.Deadline = ex.Unrestricted, ex.Budget, ex.Deadline
+	from.IsPatient = ex.IsPatient
+	return shrinker.New(from.For(x, f))
+}
+
+// shrink makes the search within the budget. It returns nil if there is no smaller run; the note says why.
+func (ex *Explainer) shrink(c Case, x *run.Result, search *shrinker.Shrinker) (small *shrinker.Result, note string) {
 	finished := ex.Reporter.Contain("shrinking", func() {
-		if !ex.canShrink(c, x, f) {
-			return
-		}
-		from.Run = c.Runner.ForShrinker(c.Config)
-		from.Unrestricted, from.Budget, from.Deadline = ex.Unrestricted, ex.Budget, ex.Deadline
-		from.IsPatient = ex.IsPatient
-		from = from.For(x, f)
 		if !ex.IsPatient { // patience is for short schedules, which need too few runs for workers
-			workers, stop := c.Runner.ShrinkWorkers(x, from.Schedule)
+			workers, stop := c.Runner.ShrinkWorkers(x, search.Schedule)
 			defer stop()
-			from.Workers = workers
+			search.Workers = workers
 		}
-		search := shrinker.New(from)
-		if small, note = search.Shrink(); small != nil {
+		if small, note = search.Shrink(); small != nil && small != search.Cut() {
 			small.Why = search.Explain(small)
 		}
 	})
 	if !finished && small == nil {
-		note = "an internal error, see below"
+		note = internalError
 	}
 	return small, note
 }
@@ -58,12 +86,11 @@ func (ex *Explainer) passingOfReplay(c Case, x *run.Result, f *kernel.Failure) *
 	if c.Config.Replay == nil || !c.Config.Replay.Shrunk || !ex.canShrink(c, x, f) {
 		return nil
 	}
-	runner := c.Runner.ForShrinker(c.Config)
-	search := shrinker.New(shrinker.Config{Run: runner, Deadline: ex.Deadline}.For(x, f))
+	search := ex.newSearch(c, x, f, shrinker.Config{})
 	return search.NearestPassing(search.Schedule, x)
 }
 
-// canShrink reports whether shrinkFailure will search.
+// canShrink reports whether a failure can be shrunk now.
 func (ex *Explainer) canShrink(c Case, x *run.Result, f *kernel.Failure) bool {
 	return ex.Budget >= 0 && !c.Runner.IsStuck() && shrinker.Shrinkable(x, f)
 }
@@ -100,8 +127,12 @@ func (ex *Explainer) announceSeed(c Case) {
 // again unless FAULTLINE_SHRINK asks for it. It returns "" for a failure that was not shrunk.
 func (ex *Explainer) shrunkBefore(c Case, f *kernel.Failure) string {
 	again := fmt.Sprintf("%sSHRINK=%v shrinks it again", env.Prefix, shrinker.DefaultBudget)
+	isAsked := ex.Env.Shrink != 0
+	if dir := os.Getenv(protocol.ReplayedVariable); dir != "" { // FAULTLINE_SHRINK is left over from the search
+		isAsked, again = false, "faultline shrink "+human.ShellQuote(dir)+" goes on from there"
+	}
 	switch {
-	case ex.Env.Shrink != 0 || c.IsNearPin || c.ShrinksAgain:
+	case isAsked || c.IsNearPin || c.ShrinksAgain:
 		return ""
 	case c.Config.Replay != nil && c.Config.Replay.Shrunk && pins.Expects(c.Config.Replay.Expect, f):
 		return "this schedule is shrunk already; " + again
@@ -120,9 +151,11 @@ func (ex *Explainer) shrunkBefore(c Case, f *kernel.Failure) string {
 // shrunkScheduleOf returns the path of the shrunk schedule that belongs to a replay, or "": beside
 // the schedule, in the artifact, or in the artifact of the seed.
 func (ex *Explainer) shrunkScheduleOf(c Case) string {
-	switch {
+	switch replayed := os.Getenv(protocol.ReplayedVariable); {
 	case c.IsPin:
 		return ""
+	case replayed != "" && c.Config.Replay == nil:
+		return filepath.Join(replayed, artifact.MinimalFile)
 	case ex.Env.Replay != "":
 		return filepath.Join(c.Source, artifact.MinimalFile)
 	case c.Config.Replay != nil && filepath.Base(c.Source) == artifact.ScheduleFile:
@@ -153,7 +186,11 @@ func (ex *Explainer) Resume(c Case, was *Resumed, full *run.Result, f *kernel.Fa
 	}
 	memory := shrinker.ReadCache(was.Dir, signature)
 	defer memory.KeepIn(was.Dir)()
-	small, note := ex.shrinkFailure(c, full, f, shrinker.Config{Cache: memory, Start: was.Small})
+	var small *shrinker.Result
+	var note string
+	if ex.canShrink(c, full, f) {
+		small, note = ex.shrink(c, full, ex.newSearch(c, full, f, shrinker.Config{Cache: memory, Start: was.Small}))
+	}
 	if small == nil {
 		note = cmp.Or(note, "there is nothing to gain")
 		memory.Log(note)
@@ -180,11 +217,17 @@ func hasMoreDetail(why, was *artifact.Why) bool {
 	return answers(why) > answers(was)
 }
 
-// earlierMinimal returns the shrunk schedule that an earlier failure left in an artifact; nil if
-// there is none.
-func earlierMinimal(a *report.Saved) *fault.Schedule {
-	s, err := pins.LoadSchedule(filepath.Join(a.Dir, artifact.MinimalFile))
-	if a.Dir == "" || err != nil {
+// earlierMinimal returns the result of earlier shrinking: the schedule that is replayed, or one that the same
+// run has left in its artifact. It returns nil if there is none.
+func (ex *Explainer) earlierMinimal(c Case) *fault.Schedule {
+	if replay := c.Config.Replay; replay != nil && replay.Shrunk {
+		return replay
+	}
+	if ex.Reporter.Artifacts == "off" {
+		return nil
+	}
+	s, err := pins.LoadSchedule(ex.Reporter.File(c.Run.Seed, c.Variant, artifact.MinimalFile))
+	if err != nil {
 		return nil
 	}
 	return s

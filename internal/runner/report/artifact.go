@@ -36,7 +36,8 @@ type Saved struct {
 	beside string // the failure's artifact, which is kept beside that of a pass
 	small  bool   // the shrunk run is in it
 
-	isDraft bool // no artifact was to be written
+	isDraft    bool // no artifact was to be written
+	lacksViews bool // see Job.OmitsViews
 
 	// These fields describe the shrunk run if there is one.
 	story     []string
@@ -55,7 +56,10 @@ func (a *Saved) OrPrevious(first *Saved) *Saved {
 
 // missingParts says which parts of an artifact could not be written.
 func (a *Saved) missingParts(small *shrinker.Result) string {
-	if a.Err == nil {
+	switch {
+	case a.Err == nil && a.lacksViews:
+		return fmt.Sprintf("          the run is long, so its views are drawn on demand: faultline render %s\n", human.ShellQuote(a.Dir))
+	case a.Err == nil:
 		return ""
 	}
 	what := artifact.PageFile
@@ -100,8 +104,11 @@ func (rep *Reporter) save(j Job, x *run.Result, f *kernel.Failure, small *shrink
 			story.Kept = append(story.Kept, small.After.Faults[i].ID)
 		}
 	}
-	a := rep.newArtifact(j, x, f, story)
-	left, told := &Saved{}, x
+	a := rep.newArtifact(j, x, f)
+	if small == nil || x.End.Events <= longestToldTwice {
+		rep.tell(a, j, story)
+	}
+	left, told := &Saved{lacksViews: j.OmitsViews}, x
 	var b *artifact.Artifact
 	if small != nil {
 		told = small.Run
@@ -110,7 +117,8 @@ func (rep *Reporter) save(j Job, x *run.Result, f *kernel.Failure, small *shrink
 		other.Variant = artifact.ShrunkVariant
 		story = j.storyOptions(small.Passing)
 		story.Decisions = small.Decisions(maxDecisions)
-		b = rep.newArtifact(other, small.Run, small.Run.Failure, story)
+		b = rep.newArtifact(other, small.Run, small.Run.Failure)
+		rep.tell(b, other, story)
 		a.Report.Why, b.Report.Why = small.Why, small.Why
 		a.Report.Shrunk = shrunkReport(small, b.Report)
 	}
@@ -157,8 +165,12 @@ func keyOf(r *artifact.Report) artifact.Key {
 // maxDecisions is how many random decisions the story of a shrunk run has.
 const maxDecisions = 8
 
-// newArtifact returns the artifact of a run, in memory.
-func (rep *Reporter) newArtifact(j Job, x *run.Result, f *kernel.Failure, story timeline.StoryOptions) *artifact.Artifact {
+// longestToldTwice is up to how many events a run gets a story beside that of its shrunk run. A view tells the story
+// of a longer run when somebody asks for it.
+const longestToldTwice = 50_000
+
+// newArtifact returns the artifact of a run, in memory and without its story.
+func (rep *Reporter) newArtifact(j Job, x *run.Result, f *kernel.Failure) *artifact.Artifact {
 	a := artifact.InMemory(rep.report(j, x, f), nil, nil, nil)
 	if x.System != nil {
 		s := x.System.Schedule()
@@ -166,14 +178,18 @@ func (rep *Reporter) newArtifact(j Job, x *run.Result, f *kernel.Failure, story 
 		a = artifact.InMemory(a.Report, s, x.System.History.Operations(), x.System.Sim.Records())
 		a.Logs = x.System.Evidence.Logs
 	}
+	return a
+}
+
+// tell adds the story to the report of an artifact.
+func (rep *Reporter) tell(a *artifact.Artifact, j Job, story timeline.StoryOptions) {
 	rep.Contain("writing the story", func() {
 		steps := timeline.StorySteps(a, story)
-		if j.Heading != nil && j.Heading.Replaces != "" && f != nil {
+		if j.Heading != nil && j.Heading.Replaces != "" && a.Report.Failure != nil {
 			steps[len(steps)-1].Text = artifact.Visible(j.Heading.Title) // the last step is the verdict
 		}
 		a.Report.Steps, a.Report.Story = steps, timeline.StoryLines(steps)
 	})
-	return a
 }
 
 // write makes the directory of run x with its artifact a. If the run was shrunk, b is the
@@ -208,8 +224,11 @@ func (rep *Reporter) write(j Job, a, b *artifact.Artifact, x *run.Result, small 
 	rep.Contain("writing the files of the check", func() { writeCheckFiles(w, x) })
 	_ = w.Report(a.Report)
 	// The views come last, so that only they are lost when the disk is full.
-	lacks := errInternal
-	rep.Contain("drawing the views", func() { lacks = writeViews(w, shown) })
+	var lacks error
+	if !j.OmitsViews {
+		lacks = errInternal
+		rep.Contain("drawing the views", func() { lacks = writeViews(w, shown) })
+	}
 	dir, err := w.Commit()
 	switch {
 	case errors.Is(err, artifact.ErrKept) && x.Failure != nil: // the same one, with its shrunk schedule

@@ -90,7 +90,7 @@ func (rep *Reporter) FailureText(j Job, x *run.Result, f *kernel.Failure, a *Sav
 	b.WriteString("\n")
 	writeReplay(&b, j)
 	writeArtifact(&b, a, small)
-	if a.Dir != "" && j.Heading == nil { // a finding has a page
+	if a.Dir != "" && j.Heading == nil && !a.lacksViews { // a finding has a page
 		fmt.Fprintf(&b, "          open %s, or paste %s or %s into a pull request\n", artifact.PageFile, artifact.SpaceFile, artifact.CausesFile)
 	}
 	writeCommands(&b, j, x, f, a)
@@ -101,7 +101,9 @@ func (rep *Reporter) FailureText(j Job, x *run.Result, f *kernel.Failure, a *Sav
 func (rep *Reporter) DraftText(j Job, x *run.Result) (text string) {
 	const note = "the test was stopped first; the replay shrinks it, and writes its artifact"
 	rep.Contain("describing the failure", func() {
-		r := rep.newArtifact(j, x, x.Failure, j.storyOptions(nil)).Report
+		a := rep.newArtifact(j, x, x.Failure)
+		rep.tell(a, j, j.storyOptions(nil))
+		r := a.Report
 		text = rep.FailureText(j, x, x.Failure, &Saved{isDraft: true, story: r.Story, steps: r.Steps}, nil, note)
 	})
 	return text
@@ -219,6 +221,9 @@ func writeShrunk(b *strings.Builder, f *kernel.Failure, small *shrinker.Result, 
 	if !small.Complete {
 		b.WriteString("shrinking ran out of time, so the failure may need less; " + howToGoOn(small, a) + "\n")
 	}
+	if small.WasStopped {
+		b.WriteString("real time has ended shrinking, so another machine may print another story\n")
+	}
 	if len(small.Others) > 0 {
 		fmt.Fprintf(b, "other failures met while shrinking: %s\n", strings.Join(small.OtherChecks(), ", "))
 	}
@@ -244,7 +249,7 @@ func leadsWithReduction(before, after wording.Counts) bool {
 
 // howToGoOn says how to give a search more time.
 func howToGoOn(small *shrinker.Result, a *Saved) string {
-	minutes := max(2, int(4*small.Took.Minutes()))
+	minutes := max(2, int(4*small.Budget.Minutes()))
 	if !a.small {
 		return fmt.Sprintf("%sSHRINK=%dm gives it more time", env.Prefix, minutes)
 	}

@@ -39,6 +39,7 @@ type Job struct {
 	NoReplay      bool              // the recorded schedule does not reproduce the failure
 	Heading       *Heading          // nil unless the failure is a finding
 	Overtime      *run.Overtime     // of a check that has missed its deadline; may be nil
+	OmitsViews    bool              // the run is too long to draw it unasked
 }
 
 // File returns the path of a file in the artifact of a seed.

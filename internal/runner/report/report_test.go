@@ -83,7 +83,7 @@ func TestUnfinishedShrinkingIsTold(t *testing.T) {
 	} {
 		var b strings.Builder
 		f := &kernel.Failure{}
-		writeShrunk(&b, f, &shrinker.Result{Before: before, After: c.after, Took: 2 * time.Minute, Run: &run.Result{Failure: f}}, &c.saved)
+		writeShrunk(&b, f, &shrinker.Result{Before: before, After: c.after, Budget: 2 * time.Minute, Run: &run.Result{Failure: f}}, &c.saved)
 		if text := b.String(); !strings.Contains(text, c.says) || !strings.Contains(text, c.advice) {
 			t.Errorf("want %q and %q in:%s", c.says, c.advice, text)
 		}

@@ -34,6 +34,10 @@ type Config struct {
 	Display    logs.Display    // how the output of programs appears, unless the run is silent
 	Debugger   *stops.Session  // stops the run for faultline debug; may be nil
 
+	// Patience, unless it is 0, ends the wait for a system that has not recovered that long after the faults. Such a run
+	// proves no failure, so only the repeats of a failed run set it. See [Result.Patience].
+	Patience time.Duration
+
 	// Release is the commit whose commands the setup starts. It is empty for the working tree. Only runs of the
 	// same release share a first start.
 	Release string

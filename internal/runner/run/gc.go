@@ -21,3 +21,14 @@ func RelaxGC() (restore func()) {
 	}
 	return func() { debug.SetGCPercent(before) }
 }
+
+// TightenGC undoes [RelaxGC] while a long recorded run is kept, because its trace would let the heap grow by gigabytes.
+// It returns what relaxes the collector again.
+func TightenGC(recorded *Result) (restore func()) {
+	const longRun, percent = 300_000, 100
+	if os.Getenv("GOGC") != "" || recorded.End.Events < longRun {
+		return func() {}
+	}
+	before := debug.SetGCPercent(percent)
+	return func() { debug.SetGCPercent(before) }
+}

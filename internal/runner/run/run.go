@@ -37,6 +37,11 @@ type Result struct {
 	ErrorCallHint string          // ends the message if a call of t.Error has failed the run
 	References    References      // zero if the executor makes no reference runs
 	Scenario      Scenario        // zero for other tests
+
+	// These fields are set if the run has failed, and has a check that waits for the system to recover.
+	Patience     time.Duration // the least [Config.Patience] with which the run fails in the same way
+	EventsInVain uint64        // of the wait after End, which has not changed the verdict
+	HasGivenUp   bool          // Config.Patience has ended the run, so it might have passed later
 }
 
 // Sim returns the simulator of the run; nil if the run was abandoned.
@@ -71,7 +76,7 @@ const knownPrimesSpeedup = 32
 // Work estimates the CPU time of the run. It counts what the run did, so it is the same on every
 // machine.
 func (r *Result) Work() time.Duration {
-	work := time.Duration(r.End.Events) * EventWork
+	work := time.Duration(r.End.Events+r.EventsInVain) * EventWork
 	if r.System != nil {
 		work += r.System.ProgramWork + r.System.KeyWork/knownPrimesSpeedup
 	}

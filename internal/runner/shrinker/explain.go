@@ -27,6 +27,9 @@ func (s *Shrinker) Explain(small *Result) *artifact.Why {
 	longest := s.budget.longest
 	s.budget = s.newBudget(s.Budget / explainShare)
 	s.budget.longest = longest
+	if !s.budget.affords(leastRuns, small.Run.Work()) {
+		return nil
+	}
 	why := &artifact.Why{}
 	alike := -1
 	all := itemsOf(small.After)
@@ -76,6 +79,8 @@ func (s *Shrinker) describeOutcome(x *run.Result) string {
 		return "it passes"
 	case s.same(x.Failure):
 		return "it fails in the same way"
+	case x.HasGivenUp:
+		return "it has not recovered when the run ends"
 	}
 	return "it fails in another way: " + failure.Headline(x.Failure)
 }

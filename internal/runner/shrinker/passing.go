@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/runner/choice"
@@ -28,14 +27,13 @@ type variation struct {
 }
 
 // NearestPassing returns the first variation of a shrunk run that passes, or nil. It makes its few
-// runs even if the budget is used up, because a search that was cut short needs the comparison most.
+// runs even if the search has used up its work, because a search that was cut short needs the comparison most.
 func (s *Shrinker) NearestPassing(small *fault.Schedule, x *run.Result) *Passing {
 	if len(small.Faults) == 0 && len(x.System.Sim.Nodes()) == 1 {
 		return nil // the switches of an ordinary test are its whole story
 	}
 	for _, v := range variationsOf(small) {
-		late := !s.Deadline.IsZero() && time.Now().Add(3*s.budget.longest).After(s.Deadline)
-		if late || s.Abandoned != "" {
+		if !s.mayFinish(recordingFactor * x.Work()) {
 			break
 		}
 		if y := s.execute(v.schedule, RunOptions{Full: true, Contents: true}); y.System != nil && y.Failure == nil && y.SetupErr == nil {

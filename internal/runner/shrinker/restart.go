@@ -110,7 +110,7 @@ func (s *Shrinker) testCandidate(c Candidate, trial func() Trial) shrink.Verdict
 	if s.isCached(c) {
 		return s.Cache.verdicts[key]
 	}
-	v := s.verdict(trial().Failure)
+	v := s.verdictOn(trial())
 	if s.Cache != nil && s.Abandoned == "" {
 		s.Cache.verdicts[key] = v
 		s.Cache.learn(key, v)
@@ -243,7 +243,7 @@ func (s *Shrinker) emptySchedule(best outcome, times time.Duration) *fault.Sched
 	h := runShapeOf(scheduleOf(best.before, best.entries))
 	length := h.faultsEnd()
 	if inRun(best.failure) {
-		length = min(length, justAfter(best.failure))
+		length = min(length, justAfter(best.failure.Time))
 	}
 	h.resize(min(times*length, runShapeOf(s.Schedule).faultsEnd()))
 	c := *s.Schedule

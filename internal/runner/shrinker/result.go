@@ -26,11 +26,14 @@ type Result struct {
 	Run      *run.Result       // recorded run of the shrunk schedule
 	Passing  *Passing          // nearest run that passes; nil if there is none
 	Runs     int               // number of runs that it took
+	Budget   time.Duration     // of the search
 	Took     time.Duration     // real time
-	Complete bool              // no single step makes it smaller, and real time did not end the search
+	Complete bool              // no single step makes it smaller, and no watchdog has ended the search
 	Others   []*kernel.Failure // other failures that came up, one of each signature
 	Cache    *Cache            // verdicts of this search; may be nil
 	Why      *artifact.Why     // what the entries are needed for; may be nil
+
+	WasStopped bool // a watchdog or the test's deadline has ended the search, so the result depends on the machine
 }
 
 // Reduction says how much is left, such as "1 of 39 faults, 2 of 26 client operations".

@@ -75,7 +75,7 @@ func (h *runShape) weaker(f *kernel.Failure) []item {
 			out = append(out, item{shape: &v})
 		}
 	}
-	inRun, failed := inRun(f), justAfter(f)
+	inRun, failed := inRun(f), justAfter(f.Time)
 	vary(func(h *runShape) { *h = *h.listed(f) })
 	if inRun && h.quiet > 0 && failed > h.quiet && !h.quietMoved {
 		vary(func(h *runShape) { h.quietMoved = true; h.resize(failed) })
@@ -113,9 +113,9 @@ func inRun(f *kernel.Failure) bool {
 	return f.Kind != failure.KindFinal && !failure.IsOverdue(f)
 }
 
-// justAfter returns how long a run must be to reach a failure.
-func justAfter(f *kernel.Failure) time.Duration {
-	return time.Duration(f.Time).Truncate(time.Millisecond) + 2*time.Millisecond
+// justAfter returns how long a run must be to reach a time.
+func justAfter(t kernel.Time) time.Duration {
+	return time.Duration(t).Truncate(time.Millisecond) + 2*time.Millisecond
 }
 
 // resize moves the end of the fault phase.

@@ -1,7 +1,7 @@
 // Package shrinker reduces the schedule of a failing run to the few faults, message fates and
 // client operations that the failure needs.
 //
-// [Shrinker.Shrink] tries several strategies (strategy.go) until the budget is used up. Most of
+// [Shrinker.Cut] first ends the run at its violation (cut.go). [Shrinker.Shrink] then tries several strategies (strategy.go) until the budget is used up. Most of
 // them hand the items of the schedule (item.go) to shrink.Minimize, which picks the next
 // candidate by removing, weakening or joining items. If runs are slow, it begins with big steps
 // (bigsteps.go). Random restarts (restart.go) pick small sets of faults and draw everything else
@@ -15,10 +15,12 @@
 package shrinker
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/tracediff"
@@ -37,6 +39,7 @@ type RunOptions struct {
 	FaultsOnly bool          // take only the faults from the schedule; the seed decides the rest
 	Reseed     kernel.Redraw // from when on the run draws from another seed
 	Until      kernel.Time   // when the run ends, without its final checks; 0 means after its duration
+	Patience   time.Duration // see [run.Config.Patience]; 0 means that of the search, and a negative value has no limit
 }
 
 // Config says what to shrink, and how.
@@ -46,12 +49,13 @@ type Config struct {
 	Failure      *kernel.Failure      // failure to be kept
 	Operations   operationTexts       // what the operations of that run were about; may be nil
 	Work         time.Duration        // of that run
+	Patience     time.Duration        // of the candidates, see [run.Result.Patience]; 0 means no limit
 	Programs     bool                 // that run had ordinary programs
 	Enumerated   bool                 // a systematic search has found that run
 	Rules        fault.Rules          // rules of the test, which limit the faults that may be tried
 	Unrestricted bool                 // the test has no limits for faults
-	Budget       time.Duration        // real time that the search may take, which also sets its work
-	IsPatient    bool                 // only the work of Budget counts, apart from a watchdog
+	Budget       time.Duration        // about the CPU time of the search; it is counted in work
+	IsPatient    bool                 // no watchdog limits the CPU time
 	Deadline     time.Time            // when runs must be abandoned; zero means never
 	Workers      Workers              // run candidates ahead of the search; may be nil
 	Progress     func(summary string) // is told of each smaller schedule; may be nil
@@ -64,7 +68,7 @@ type Config struct {
 // For returns the configuration with the fields set that describe a recorded run and its failure.
 func (c Config) For(x *run.Result, f *kernel.Failure) Config {
 	c.Schedule, c.Failure, c.Operations, c.Rules = x.System.Schedule(), f, x.System.Words.Operations, x.System.Rules
-	c.Work, c.Programs = x.Work(), x.System.HasPrograms
+	c.Work, c.Patience, c.Programs = x.Work(), x.Patience, x.System.HasPrograms
 	return c
 }
 
@@ -87,6 +91,9 @@ type Shrinker struct {
 	origins map[uint64]*fault.Schedule // by seed: the schedules that restarts have drawn
 	calm    map[string]bool            // see failsCalm; by encoded schedule
 	times   times                      // of one run, see timesOf
+
+	cut         *Result // may be nil
+	hasTriedCut bool
 }
 
 // New prepares a search.
@@ -99,14 +106,29 @@ func New(c Config) *Shrinker {
 }
 
 // Shrink returns the smallest schedule that it finds, with a recorded run of it. If there is none,
-// the note says why.
+// the note says why. If the budget is too small for a search, it returns the result of [Shrinker.Cut].
 func (s *Shrinker) Shrink() (*Result, string) {
+	cut, work := s.Cut(), s.Work
+	if cut != nil {
+		work = cut.Run.Work()
+	}
+	switch {
+	case s.Start != nil || s.Fallback != nil || s.budget.affords(leastRuns, work):
+	case cut != nil:
+		return cut, ""
+	default:
+		return nil, fmt.Sprintf("the budget is too small for so long a run; %sSHRINK=%v shrinks it", env.Prefix, budgetFor(work))
+	}
 	best := s.search()
 	if s.Abandoned != "" {
 		return nil, s.abandonedNote()
 	}
 	after := scheduleOf(best.before, best.entries)
 	after.Shrunk = true
+	if !s.confirm(after) {
+		s.forget()
+		return s.Shrink()
+	}
 	run := s.execute(after, RunOptions{Full: true, Contents: true})
 	if best.flaky || run.System == nil || !s.same(run.Failure) {
 		return nil, s.explainFlaky(after)
@@ -119,17 +141,50 @@ func (s *Shrinker) Shrink() (*Result, string) {
 		return nil, s.explainFlaky(after)
 	}
 	passing := s.NearestPassing(recorded, run)
+	small := s.result(recorded, run)
+	small.Passing, small.Complete, small.WasStopped = passing, best.complete, s.budget.capped
+	return small, ""
+}
+
+// budgetFor returns a budget in whole minutes with which a search gets somewhere, if each run has that much work.
+func budgetFor(work time.Duration) time.Duration {
+	const runs = 20
+	return (runs * workShare * work).Truncate(time.Minute) + time.Minute
+}
+
+func (s *Shrinker) result(recorded *fault.Schedule, x *run.Result) *Result {
 	return &Result{
-		Before:   s.Schedule,
-		After:    recorded,
-		Run:      run,
-		Passing:  passing,
-		Runs:     s.Runs,
-		Took:     time.Since(s.start),
-		Complete: best.complete,
-		Others:   s.others,
-		Cache:    s.Cache,
-	}, ""
+		Before: s.Schedule,
+		After:  recorded,
+		Run:    x,
+		Runs:   s.Runs,
+		Budget: s.Budget,
+		Took:   time.Since(s.start),
+		Others: s.others,
+		Cache:  s.Cache,
+	}
+}
+
+// confirm reports whether a schedule also fails if its system gets all the time that it may take to recover. Candidates
+// wait only as long as the failure has needed, so a system that is only slow fails them too.
+func (s *Shrinker) confirm(small *fault.Schedule) bool {
+	if s.Patience == 0 {
+		return true
+	}
+	x := s.execute(small, RunOptions{Patience: -1})
+	if !s.same(x.Failure) {
+		return s.Abandoned != ""
+	}
+	s.Patience = x.Patience
+	return true
+}
+
+// forget prepares another search, whose candidates wait without a limit.
+func (s *Shrinker) forget() {
+	s.Patience, s.Start, s.Cache, s.leastCost = 0, nil, nil, 0
+	s.budget.reserve = 0
+	clear(s.known)
+	clear(s.calm)
 }
 
 // abandonedNote says that the search stopped because a run did not end.
@@ -188,7 +243,7 @@ func (s *Shrinker) testAll(schedules []*fault.Schedule) (verdicts []shrink.Verdi
 			break
 		}
 		if _, known := s.known[key]; !known {
-			s.known[key] = s.judge(schedules[i], trials[i]().Failure)
+			s.known[key] = s.judge(schedules[i], trials[i]())
 		}
 		verdicts = append(verdicts, s.known[key])
 	}
@@ -196,11 +251,19 @@ func (s *Shrinker) testAll(schedules []*fault.Schedule) (verdicts []shrink.Verdi
 }
 
 // judge is verdict for the run of a schedule, which must also fail for the same reason.
-func (s *Shrinker) judge(schedule *fault.Schedule, f *kernel.Failure) shrink.Verdict {
-	if s.same(f) && !s.keepsCause(schedule, f) {
+func (s *Shrinker) judge(schedule *fault.Schedule, t Trial) shrink.Verdict {
+	if s.same(t.Failure) && !s.keepsCause(schedule, t.Failure) {
 		return shrink.Gone
 	}
-	return s.verdict(f)
+	return s.verdictOn(t)
+}
+
+// verdictOn is verdict for a trial. One that has run out of patience shows no other failure.
+func (s *Shrinker) verdictOn(t Trial) shrink.Verdict {
+	if t.HasGivenUp && !s.same(t.Failure) {
+		return shrink.Gone
+	}
+	return s.verdict(t.Failure)
 }
 
 // verdict classifies the failure of a run, which is nil if it passed. It remembers other failures.

@@ -68,6 +68,9 @@ func (s *Shrinker) search() outcome {
 	best := outcome{entries: itemsOf(s.Schedule), before: s.Schedule, failure: s.Failure, complete: true}
 	whole, guessed := best.cost(), false
 	cut, minimal := false, false // a strategy was stopped; no single step makes best smaller
+	if s.cut != nil {
+		best = outcome{entries: itemsOf(s.cut.After), before: s.cut.After, failure: s.cut.Run.Failure, complete: true}
+	}
 	if small := s.Start; small != nil && s.test(small) == shrink.Same {
 		best, guessed = s.outcomeOf(small), true
 	}
@@ -82,7 +85,8 @@ func (s *Shrinker) search() outcome {
 		return best.smallEnough() && best.cost() < whole && best.complete && (guessed || best.cost() == 0)
 	}
 	for i := 0; i < len(all) && !small() && s.Abandoned == ""; i++ {
-		if i > 0 && s.budget.isOverdue() { // a strategy begins with runs that no budget refuses
+		if i > 0 && (s.budget.isOverdue() || !s.budget.affords(1, s.budget.last)) { // a strategy begins with runs that no budget refuses
+			cut = true
 			break
 		}
 		f := s.runStrategy(all[i], best)
@@ -102,7 +106,7 @@ func (s *Shrinker) search() outcome {
 	best = s.preferKills(s.dropShortcuts(best))
 	finished := (minimal || !cut) && !s.budget.capped
 	// The fallback runs to its end: it can fail later than the schedules that this search may try.
-	if small := s.Fallback; small != nil && s.outcomeOf(small).cost() < best.cost() && s.judge(small, s.execute(small, RunOptions{}).Failure) == shrink.Same {
+	if small := s.Fallback; small != nil && s.outcomeOf(small).cost() < best.cost() && s.judge(small, TrialOf(s.execute(small, RunOptions{}))) == shrink.Same {
 		best, finished = s.outcomeOf(small), false // a longer search has found it
 	}
 	best.complete = finished
@@ -123,7 +127,7 @@ func (s *Shrinker) dropShortcuts(best outcome) outcome {
 			continue
 		}
 		rest := slices.Delete(slices.Clone(best.entries), i, i+1)
-		if schedule := scheduleOf(best.before, rest); s.judge(schedule, s.execute(schedule, RunOptions{}).Failure) == shrink.Same {
+		if schedule := scheduleOf(best.before, rest); s.judge(schedule, TrialOf(s.execute(schedule, RunOptions{}))) == shrink.Same {
 			best.entries, best.failure = rest, s.last
 		}
 	}
@@ -180,7 +184,7 @@ func (s *Shrinker) shrinkWithFreeClients(w strategy) outcome {
 	}
 	entries := withoutOperations(s.Schedule)
 	if inRun(s.Failure) { // with fewer faults it may fail later
-		entries = limitFaultPhase(entries, 2*justAfter(s.Failure))
+		entries = limitFaultPhase(entries, 2*justAfter(s.Failure.Time))
 	}
 	if s.test(scheduleOf(s.Schedule, entries)) != shrink.Same {
 		return outcome{complete: true} // the failure needs the recorded operations

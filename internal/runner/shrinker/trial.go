@@ -1,6 +1,7 @@
 package shrinker
 
 import (
+	"cmp"
 	"iter"
 	"time"
 
@@ -17,9 +18,13 @@ type Candidate struct {
 
 // Trial is what the search needs to know of the run of a candidate.
 type Trial struct {
-	Failure *kernel.Failure // nil if the run passed
-	Work    time.Duration   // see [run.Result.Work]
+	Failure    *kernel.Failure // nil if the run passed
+	Work       time.Duration   // see [run.Result.Work]
+	HasGivenUp bool            // see [run.Result.HasGivenUp]
 }
+
+// TrialOf returns the trial of a run.
+func TrialOf(x *run.Result) Trial { return Trial{x.Failure, x.Work(), x.HasGivenUp} }
 
 // Workers run candidates in other processes, before the search asks for them. A run that it never
 // asks for does not count, so the search takes the same steps with any number of workers.
@@ -45,9 +50,10 @@ func (s *Shrinker) mayRun() bool { return s.Abandoned == "" && s.budget.allowsRu
 // execute runs a schedule in this process.
 func (s *Shrinker) execute(schedule *fault.Schedule, o RunOptions) *run.Result {
 	began := time.Now()
+	o.Patience = cmp.Or(o.Patience, s.Patience)
 	x := s.Run(schedule, o)
 	s.Runs++
-	s.budget.spend(schedule, x.Work())
+	s.budget.spend(Candidate{schedule, o}, x.Work())
 	s.budget.longest = max(s.budget.longest, time.Since(began))
 	if s.Abandoned == "" {
 		s.Abandoned = x.TimeoutReason
@@ -60,18 +66,18 @@ func (s *Shrinker) execute(schedule *fault.Schedule, o RunOptions) *run.Result {
 func (s *Shrinker) begin(c Candidate, local bool) func() Trial {
 	var wait func() (Trial, bool)
 	if !local && s.Workers != nil {
+		c.Options.Patience = s.Patience
 		wait = s.Workers.Start(c)
 	}
 	return func() Trial {
 		if wait != nil {
 			if t, ok := wait(); ok {
 				s.Runs++
-				s.budget.spend(c.Schedule, t.Work)
+				s.budget.spend(c, t.Work)
 				return t
 			}
 		}
-		x := s.execute(c.Schedule, c.Options)
-		return Trial{x.Failure, x.Work()}
+		return TrialOf(s.execute(c.Schedule, c.Options))
 	}
 }
 

@@ -24,7 +24,7 @@ func (w *eagerWorkers) Count() int { return w.count }
 func (w *eagerWorkers) Start(c Candidate) func() (Trial, bool) {
 	w.started++
 	x, ok := w.run(c.Schedule, c.Options), w.started%3 != 0
-	return func() (Trial, bool) { return Trial{x.Failure, x.Work()}, ok }
+	return func() (Trial, bool) { return TrialOf(x), ok }
 }
 
 // capricious returns the configuration of a failure that needs three of 60 faults. A quarter of the
@@ -73,15 +73,24 @@ func TestSameResultOnEveryMachine(t *testing.T) {
 	}
 }
 
-// Real time ends a search on a machine that is too slow for its work, and the result says so.
-func TestRealTimeIsACap(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		c := capricious(time.Millisecond, time.Minute)
-		inner := c.Run
-		c.Run = func(s *fault.Schedule, o RunOptions) *run.Result { time.Sleep(time.Second); return inner(s, o) }
-		began := time.Now()
-		if best := New(c).search(); best.complete || time.Since(began) > 62*time.Second {
-			t.Errorf("complete is %v after %v, with a budget of a minute", best.complete, time.Since(began))
-		}
-	})
+// A slow machine takes the same steps. Only a watchdog ends the search early, and the result says so.
+func TestRealTimeIsOnlyAWatchdog(t *testing.T) {
+	search := func(eachRun time.Duration) (runs int, wasStopped bool) {
+		synctest.Test(t, func(*testing.T) {
+			c := capricious(time.Second, time.Minute)
+			inner := c.Run
+			c.Run = func(s *fault.Schedule, o RunOptions) *run.Result { time.Sleep(eachRun); return inner(s, o) }
+			s := New(c)
+			s.search()
+			runs, wasStopped = s.Runs, s.budget.capped
+		})
+		return runs, wasStopped
+	}
+	want, _ := search(0)
+	if runs, wasStopped := search(10 * time.Second); runs != want || wasStopped {
+		t.Errorf("a slow machine makes %d runs, and is stopped: %v; want %d runs", runs, wasStopped, want)
+	}
+	if runs, wasStopped := search(10 * time.Minute); runs >= want || !wasStopped {
+		t.Errorf("runs that nearly hang: %d runs, and the search is stopped: %v", runs, wasStopped)
+	}
 }

@@ -61,13 +61,13 @@ func weakerFault(whole *fault.Fault) []item {
 // preferKills replaces each power loss with a kill if that is enough. A story that keeps a needless power loss makes
 // the reader add a sync that does not help. It comes last, because the strategies join faults of one kind.
 func (s *Shrinker) preferKills(best outcome) outcome {
-	const few = 4 // faults that are each worth a run, even after the budget
+	const few = 4 // faults that are each worth a run, even after the search
 	if best.left().Faults > few {
 		return best
 	}
 	for i, e := range best.entries {
 		cutsPower := e.fault != nil && (e.fault.Kind == fault.PowerLoss || e.fault.Kind == fault.Outage)
-		if !cutsPower || s.Abandoned != "" {
+		if !cutsPower || !s.mayFinish(s.budget.last) {
 			continue
 		}
 		kill, entries := *e.fault, slices.Clone(best.entries)

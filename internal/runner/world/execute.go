@@ -39,6 +39,9 @@ type execution struct {
 	census      *census              // nil unless the recipe asks for it
 	next        run.Next             // event before which the run has stopped
 	goroutine   error                // a callback or proc has started one
+
+	overdue    overdue
+	hasGivenUp bool // the recipe's patience has ended the run
 }
 
 // Execute makes the run, after the first start of its system if it needs one. It abandons the run at the deadline,
@@ -191,7 +194,8 @@ func (e *execution) result() *Result {
 	}
 	shorten(x.Failure)
 	x.Begun, x.Next = e.Sim.Event(), e.next
-	x.End = kernel.Result{Time: e.Sim.Now(), Events: e.Sim.Event(), Hash: e.Sim.Hash()}
+	x.End = e.soFar()
+	e.dateBack(x)
 	return x
 }
 

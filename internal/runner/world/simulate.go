@@ -3,7 +3,6 @@ package world
 import (
 	"fmt"
 	"runtime/debug"
-	"time"
 
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
@@ -143,10 +142,7 @@ func (e *execution) runToEnd() kernel.Result {
 	}
 	result := e.Sim.RunUntil(kernel.Time(e.Plan.End))
 	e.Backoff.IsOn = true
-	for result.Reason == kernel.StopTime && e.IsBusy != nil && e.IsBusy() {
-		result = e.Sim.RunUntil(e.Sim.Now().Add(time.Second))
-	}
-	return result
+	return e.awaitChecks(result)
 }
 
 // judge decides what it means that the simulation has stopped.
@@ -155,6 +151,8 @@ func (e *execution) judge(result kernel.Result) {
 	switch {
 	case result.Reason == kernel.StopEvents && isLimited:
 		e.next = nextOf(e.Sim)
+	case result.Reason == kernel.StopEvents && e.overdue.since > 0 && e.OverdueSince() == e.overdue.since:
+		e.inspect()
 	case result.Reason == kernel.StopEvents:
 		e.Sim.Fail(e.tooManyEvents(result.Time))
 	case e.Sim.Failure() != nil:

@@ -83,6 +83,9 @@ type World struct {
 	IsBusy func() bool
 	// Unsettled returns what that check still finds wrong, or nil. It may be nil.
 	Unsettled func() error
+	// OverdueSince returns when that check came to its present verdict, after the time that most systems need to recover.
+	// It returns 0 without such a verdict. The final checks must fail with that verdict. It may be nil.
+	OverdueSince func() time.Duration
 	// Budget replaces the default budget of the test, unless it is 0.
 	Budget time.Duration
 	// Promises becomes [run.System.Promises].

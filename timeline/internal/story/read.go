@@ -30,6 +30,8 @@ type reader struct {
 	sql       *sqlReader
 	processes *processReader
 	observed  *observedReader
+
+	attrs []kernel.Attr // of the records of the current event
 }
 
 func newReader(rn *run) *reader {
@@ -57,7 +59,10 @@ type recent[K comparable, V any] struct{ young, old map[K]V }
 
 func (m *recent[K, V]) set(key K, value V) {
 	if m.young == nil || len(m.young) >= maxEntries {
-		m.young, m.old = map[K]V{}, m.young
+		m.young, m.old = m.old, m.young
+		if clear(m.young); m.young == nil {
+			m.young = map[K]V{}
+		}
 	}
 	m.young[key] = value
 }
@@ -85,8 +90,7 @@ func read(a *artifact.Artifact, failure *artifact.Failure, o Options) *run {
 		if len(rd.event) > 0 && (r.Event != rd.event[0].Event || len(rd.event) == maxEntries) {
 			rd.readEvent()
 		}
-		r.Attrs = slices.Clone(r.Attrs)
-		rd.event = append(rd.event, r)
+		rd.keep(r)
 	}
 	if len(rd.event) > 0 {
 		rd.readEvent()
@@ -109,6 +113,14 @@ func read(a *artifact.Artifact, failure *artifact.Failure, o Options) *run {
 		rd.insert(&entry{Step: d, role: required})
 	}
 	return rd.run
+}
+
+// keep adds a record to the current event. It reuses the memory of an earlier event, so entries must not keep records.
+func (rd *reader) keep(r kernel.Record) {
+	from := len(rd.attrs)
+	rd.attrs = append(rd.attrs, r.Attrs...)
+	r.Attrs = slices.Clip(rd.attrs[from:])
+	rd.event = append(rd.event, r)
 }
 
 // readEvent makes the entries of an event, and empties it.
@@ -136,7 +148,7 @@ func (rd *reader) readEvent() {
 	rd.logs.readLogs(first.Event)
 	rd.threads.set(first.Event, rd.now)
 	rd.node(first.Node).last = rd.now.flow
-	rd.event = rd.event[:0]
+	rd.event, rd.attrs = rd.event[:0], rd.attrs[:0]
 	if old := len(rd.entries) - maxEntries; old > 2*maxEntries {
 		kept := slices.DeleteFunc(rd.entries[:old], func(e *entry) bool {
 			return !e.named && e.role != required && e.role != attached && (e.flow == nil || !e.flow.about)

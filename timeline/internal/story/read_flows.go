@@ -67,8 +67,9 @@ type cursor struct {
 
 	threads  recent[uint64, thread]
 	assigned recent[task, assignment]
-	tasks    recent[int, *flow] // by their numbers, see fact.Task
-	stalls   []stall            // the stalls that go on
+	tasks    recent[int, *flow]               // by their numbers, see fact.Task
+	lists    recent[string, []fact.Goroutine] // see ranIn
+	stalls   []stall                          // the stalls that go on
 }
 
 // has reports whether the event has a record of that kind.
@@ -118,9 +119,20 @@ func (cur *cursor) threadOf(r *kernel.Record) thread {
 // ranInEvent returns the goroutines that run in the current event. ok is false if the event does not say.
 func (cur *cursor) ranInEvent() (ran []fact.Goroutine, ok bool) {
 	if i := slices.IndexFunc(cur.event, func(r kernel.Record) bool { return r.Kind == "go/turns" }); i >= 0 {
-		return fact.Ran.Of(&cur.event[i])
+		return cur.ranIn(&cur.event[i])
 	}
 	return nil, false
+}
+
+// ranIn returns the fact [fact.Ran] of a record. Do not change the list. A long run has the same few lists again and
+// again, so each is decoded once.
+func (cur *cursor) ranIn(r *kernel.Record) (ran []fact.Goroutine, ok bool) {
+	encoded, ok := r.Get(string(fact.Ran))
+	if ran = cur.lists.get(encoded.Text); ok && ran == nil && encoded.Text != "null" {
+		ran, ok = fact.Ran.Of(r)
+		cur.lists.set(encoded.Text, ran)
+	}
+	return ran, ok
 }
 
 // wokenFlow returns the unfinished flow of the goroutine that a timer wakes, or nil. Without goroutines, as on a

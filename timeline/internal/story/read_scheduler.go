@@ -42,7 +42,7 @@ func lockWaitsOf(a *artifact.Artifact) []fact.LockWait {
 
 // readTurns adds what the scheduler did in an event, and which other goroutines ran during a stall.
 func (rd *schedulerReader) readTurns(r *kernel.Record) {
-	ran, _ := fact.Ran.Of(r)
+	ran, _ := rd.ranIn(r)
 	rd.assign(r, ran)
 	later := ran
 	for _, decision := range phrase.Switches(r) {

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"sync/atomic"
+	"time"
 
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
@@ -151,9 +152,18 @@ func (s *Set) RunFinals() {
 		})
 		if err != nil && s.sim.Failure() == nil {
 			s.finalErr = err
-			s.sim.Fail(kernel.Failure{Kind: failure.KindFinal, Check: f.name, Message: text})
+			s.sim.Fail(kernel.Failure{Kind: failure.KindFinal, Check: f.name, Message: text, Violated: violationOf(err)})
 		}
 	}
+}
+
+// violationOf returns when a history could no longer pass, if the error of its check says so. Otherwise it returns 0.
+func violationOf(err error) kernel.Time {
+	var dated interface{ Time() time.Duration }
+	if !errors.As(err, &dated) {
+		return 0
+	}
+	return kernel.Time(dated.Time())
 }
 
 // finalFiles returns the files of the final check that failed.
