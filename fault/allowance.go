@@ -11,6 +11,9 @@ type Allowance struct {
 	Victims []string
 	// PicksOne says that a fault of the rule can hit exactly one of the servers.
 	PicksOne bool
+	// Several is how many servers a fault of the rule can hit at once while the cluster must still work. It is 0 unless
+	// a workload has said that this is more than one.
+	Several int
 	// For is how long the rule lets a fault last. It is zero if the rule sets no limit.
 	For Span
 	// IsLong says that the rule is one of [LongOutages], so the run may grow to fit the fault.
@@ -30,7 +33,7 @@ func (in *Injector) Allowances(rules Rules) (list []Allowance) {
 	}
 	mayOutlast := !slices.ContainsFunc(rules, func(r Rule) bool { return r.preset && r.For.Max < r.builtInFor.Max })
 	for _, r := range rules {
-		if len(r.Whens) > 0 || r.Target.Role != "" || r.programs || r.searched || r.neverEnds() {
+		if r.Kind == Join && !r.startsSpares() || len(r.Whens) > 0 || r.Target.Role != "" || r.programs || r.searched || r.neverEnds() {
 			continue
 		}
 		a := Allowance{Rule: r, For: r.For, IsLong: r.long}
@@ -41,19 +44,25 @@ func (in *Injector) Allowances(rules Rules) (list []Allowance) {
 			r.Target.Pick = SameMinority // the rule spares the other servers
 		}
 		for _, n := range servers {
-			if !in.reaches(r.Target, n) {
+			if !in.reaches(r.Target, n) && !r.startsSpares() {
 				continue
 			}
 			a.Servers = append(a.Servers, n.Name())
-			if !r.Kind.restarts() || !slices.Contains(in.keptUp, n) {
+			if (!r.Kind.restarts() || !slices.Contains(in.keptUp, n)) && in.mayDestroy(r.Kind, n) {
 				a.Victims = append(a.Victims, n.Name())
 			}
 		}
 		a.PicksOne = r.picksOne(len(a.Servers))
+		if isSeveral := r.Target.Pick == Minority || r.Target.Pick == Majority; isSeveral && in.redundancy.Tolerated > 1 {
+			a.Several = in.redundancy.Tolerated
+		}
 		list = append(list, a)
 	}
 	return list
 }
+
+// startsSpares reports whether the rule starts spare nodes, which can accompany a fault on any server.
+func (r *Rule) startsSpares() bool { return r.Kind == Join && r.Target.Group == "spares" }
 
 // neverEnds reports whether the faults of the rule disturb their nodes for good. An upgrade without a For is only not
 // rolled back.

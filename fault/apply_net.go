@@ -79,7 +79,7 @@ func (p *planned) peers() []*kernel.Node {
 	var out []*kernel.Node
 	for _, name := range p.Peers {
 		if group, ok := strings.CutPrefix(name, "@"); ok {
-			out = append(out, p.in.groups[group]...)
+			out = append(out, p.in.members(group)...)
 		} else {
 			out = append(out, p.in.sys.Sim.Node(name))
 		}

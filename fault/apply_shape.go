@@ -133,7 +133,7 @@ func (p *planned) flap(nodes []*kernel.Node) {
 
 // outside returns the nodes that are no servers.
 func (in *Injector) outside() []*kernel.Node {
-	return without(in.sys.Sim.Nodes(), in.groups["servers"])
+	return without(in.sys.Sim.Nodes(), in.members("servers"))
 }
 
 // without returns the nodes that are not among some others.

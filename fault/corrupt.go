@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simdisk"
 )
 
@@ -22,14 +23,19 @@ var corruptions = map[string]simdisk.Damage{
 	"stale":  {Kind: simdisk.StaleSector},
 }
 
-// corrupt damages one file, drawn so that each byte of the volume is
-// equally likely. It is not undone: only writing the bytes again repairs them.
+// KeepIntact names files of a node that are a part of its software, such as its configuration. A [Corrupt] with a Count
+// spares them. Like [Redundancy], it may change in any release.
+func (in *Injector) KeepIntact(n *kernel.Node, files ...string) {
+	in.intact[n] = append(in.intact[n], files...)
+}
+
+// corrupt damages the files that it draws. It is not undone: only writing the bytes again repairs them.
 func (p *planned) corrupt(v *simdisk.Volume) error {
 	var files []string
 	var ends []int64 // of each file, all of them laid end to end
 	total := int64(0)
 	err := fs.WalkDir(v.Durable(), ".", func(name string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() || !p.covers(name) {
+		if err != nil || !d.Type().IsRegular() || !p.covers(name) {
 			return err
 		}
 		info, err := d.Info()
@@ -42,12 +48,24 @@ func (p *planned) corrupt(v *simdisk.Volume) error {
 	if err != nil || total == 0 {
 		return err
 	}
-	at := int64(p.stream.Derive("file/"+v.Node().Name()).Below(0, uint64(total)))
-	i := slices.IndexFunc(ends, func(end int64) bool { return end > at })
+	draws := p.stream.Derive("file/" + v.Node().Name())
+	if p.Count == 0 {
+		at := int64(draws.Below(0, uint64(total)))
+		return p.damage(v, files[slices.IndexFunc(ends, func(end int64) bool { return end > at })])
+	}
+	files = slices.DeleteFunc(files, func(name string) bool { return slices.Contains(p.in.intact[v.Node()], name) })
+	for _, name := range sample(files, min(int(p.Count), len(files)), kernel.Seq{Stream: p.in.sys.Sim.Again(draws)}) {
+		err = errors.Join(err, p.damage(v, name))
+	}
+	return err
+}
+
+// damage damages one file.
+func (p *planned) damage(v *simdisk.Volume, name string) error {
 	damage := corruptions[p.Profile]
-	damage.File, damage.Bits = files[i], int(max(p.Rate, 1))
+	damage.File, damage.Bits = name, int(max(p.Rate, 1))
 	before := v.Injected()
-	_, err = v.Damage(damage)
+	_, err := v.Damage(damage)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil // removed, which no directory sync has made durable
 	}

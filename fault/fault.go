@@ -189,8 +189,9 @@ const (
 	// File (empty: all). Profile says how: "flip" (the default) flips Rate random bits (0: one);
 	// "sticky" flips bits that survive a rewrite; "zero" makes a sector read as zeros; "dead" makes
 	// reads of a sector fail until it is written; "cut" takes the end of a file away; "stale" makes a
-	// sector read as it was before it was last written. It is not undone. Inert: there was nothing to
-	// corrupt.
+	// sector read as it was before it was last written. It is not undone. Each byte is equally
+	// likely. With a Count it damages that many files instead, each file is equally likely, and the files that
+	// the setup has given a command are spared. Inert: there was nothing to corrupt.
 	Corrupt Kind = "corrupt"
 	// WipeDisk takes the power from each node and empties its disk; the process
 	// starts again after For. Inert: never.

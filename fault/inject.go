@@ -49,6 +49,11 @@ type Injector struct {
 	stream   kernel.Stream
 	syms     symbols
 
+	redundancy        Redundancy
+	destroyed         []*kernel.Node
+	admitted, retired []*kernel.Node
+	intact            map[*kernel.Node][]string // see KeepIntact
+
 	triggered [sources][]*planned // those that wait for a site
 	watched   [sources]bool
 	stopCalls func()        // ends the watching of calls
@@ -125,8 +130,8 @@ type Options struct {
 	// budget.
 	Script []Fault
 	// Budget skips a fault that would leave no majority of the group "servers"
-	// up and connected (of one or two servers, one may go). Replays do as they
-	// are told, without it.
+	// up and connected (of one or two servers, one may go). It does not count a
+	// kill of all servers. Replays do as they are told, without it.
 	Budget bool
 	// SparesStopped skips a crash whose node is already down, because the end of the crash
 	// would start that node. It does not apply to the script.
@@ -142,6 +147,7 @@ func NewInjector(sys System) *Injector {
 		out:    map[*kernel.Node]int{},
 		gone:   map[*kernel.Node]absence{}, down: map[*kernel.Node]int{}, upgrades: map[*kernel.Node][]installed{}, stopped: map[*kernel.Node]int{},
 		disturbed: map[*kernel.Node]disturbance{},
+		intact:    map[*kernel.Node][]string{},
 		stream:    s.Stream("fault"),
 	}
 	y := &in.syms
@@ -316,7 +322,7 @@ func (in *Injector) fire(p *planned, at *kernel.Node) {
 	switch {
 	case len(nodes) == 0 && !p.everywhere(), p.spares && p.Kind.restarts() && !slices.ContainsFunc(nodes, (*kernel.Node).Alive):
 		p.Outcome = NoTarget
-	case p.limited && p.info.takesOut && in.exhausted(in.taken(p, nodes)):
+	case p.limited && p.isOverBudget(nodes):
 		p.Outcome = Skipped
 	}
 	p.Nodes = names(nodes)
@@ -349,6 +355,9 @@ func (in *Injector) fire(p *planned, at *kernel.Node) {
 		for _, n := range p.took {
 			in.out[n]++
 		}
+	}
+	if p.Kind.DestroysData() {
+		in.destroyed = append(in.destroyed, without(nodes, in.destroyed)...)
 	}
 	p.apply(nodes)
 	switch {

@@ -119,7 +119,7 @@ var kinds = []KindInfo{
 	{Kind: StallDisk, Area: AreaDisk},
 	{Kind: FullDisk, Area: AreaDisk, Effects: FailsSyncs | FailsWrites},
 	{Kind: ReadOnlyDisk, Area: AreaDisk, Effects: FailsSyncs | FailsWrites},
-	{Kind: Corrupt, Area: AreaDisk, Effects: DamagesFiles, Instant: true, rate: "%d bits"},
+	{Kind: Corrupt, Area: AreaDisk, Effects: DamagesFiles, Instant: true, rate: "%d bits", count: "in up to %d files"},
 	{Kind: WipeDisk, Area: AreaDisk, Effects: CutsPower | EmptiesDisk, takesOut: true},
 	{Kind: SwapDisks, Area: AreaDisk, Effects: CutsPower | ExchangesDisks, takesOut: true},
 	{Kind: ClockStep, Area: AreaClock, Effects: MovesClock, Instant: true, amount: "by %v"},

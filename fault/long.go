@@ -45,10 +45,10 @@ func longLasts() Span { return Span{time.Minute, 3 * time.Minute} }
 
 // Outlasting returns the rules with long outages that last at least as long as a bound on progress. Without them, a system that
 // never replaces a server would keep that bound. Each kind of outage that the rules have for the servers gets a long
-// form, also a cut in only one direction.
+// form, also a cut in only one direction. several says how many servers one further kill takes, unless it is empty.
 //
 // Outlasting serves faultline's runner, and may change in any release.
-func (r Rules) Outlasting(bound time.Duration) Rules {
+func (r Rules) Outlasting(bound time.Duration, several Pick) Rules {
 	among := []string{"@servers"}
 	rules := slices.Clone(r)
 	for _, form := range []struct {
@@ -61,12 +61,20 @@ func (r Rules) Outlasting(bound time.Duration) Rules {
 		{Rule{Name: "long-kill", Kind: Terminate}, []Kind{Terminate}}, // a server may rely on its last moments
 		{Rule{Name: "long-one-way", Kind: OneWay, Peers: among}, []Kind{OneWay}},
 		{Rule{Name: "long-deaf", Kind: Clog, Peers: among, Profiles: []string{"in"}}, []Kind{OneWay, Clog}},
+		{Rule{Name: "long-disk-hang", Kind: StallDisk}, []Kind{StallDisk}},
 	} {
 		i := slices.IndexFunc(r, func(short Rule) bool { return slices.Contains(form.like, short.Kind) && short.takesOutAnyServer() })
 		if i >= 0 && !slices.ContainsFunc(rules, func(other Rule) bool { return other.Name == form.Name }) {
+			form.File = r[i].File
 			form.Target, form.Weight, form.For, form.long = r[i].oneTarget(), longWeight, longLasts(), true
 			rules = append(rules, form.Rule)
 		}
+	}
+	isKillOfAny := func(r Rule) bool { return r.long && r.Kind == Kill && r.Target.Role == "" && r.Target.Pick == "" }
+	if i := slices.IndexFunc(rules, isKillOfAny); i >= 0 && several != "" {
+		form := rules[i]
+		form.Name, form.Target.Pick = "long-kill-several", several
+		rules = append(rules, form)
 	}
 	for i, rule := range rules {
 		if rule.long && !rule.programs {

@@ -27,6 +27,8 @@ type Rule struct {
 	// It must be positive, unless the rule has a kind of [AreaCall] and no Whens. Such a rule
 	// draws no faults, and only lets the search of call sites use its kind.
 	Every time.Duration
+	// Most limits the number of its faults in one run. 0 means no limit.
+	Most int
 	// For is how long each lasts.
 	For Span
 	// Brief makes faults 50% more frequent, and most of them short. Lengths are log-uniform from a
@@ -237,6 +239,8 @@ func (r *Rule) validate() error {
 		return fmt.Errorf("Weight is %d; it must be within [0, 100]", r.Weight)
 	case r.Every <= 0 && !r.isForSearch():
 		return fmt.Errorf("Every is %v; it must be positive", r.Every)
+	case r.Most < 0 || r.Most > maxPlanned:
+		return fmt.Errorf("Most is %d; it must be within [0, %d]", r.Most, maxPlanned)
 	case r.For.Min < 0 || r.For.Max < r.For.Min:
 		return fmt.Errorf("For is %v to %v; it must be an ascending range of durations that are not negative", r.For.Min, r.For.Max)
 	case r.Rate.Max < r.Rate.Min:
@@ -273,7 +277,7 @@ func (r *Rule) plan(from kernel.Stream, phase time.Duration, known Known) ([]Fau
 	if r.Kind == Terminate || r.Kind == NewAddress { // leave time to shut down before the quiet phase
 		last -= timeToShutDown(cmp.Or(r.Grace, DefaultGrace), phase)
 	}
-	for n := 1; at < last && n <= maxPlanned+1; n++ {
+	for n := 1; at < last && n <= cmp.Or(r.Most, maxPlanned+1); n++ {
 		id := fmt.Sprintf("%s#%d", r.Name, n)
 		faults = append(faults, r.draw(id, at.Truncate(time.Microsecond), phase, known, kernel.Seq{Stream: from.Derive(id)}))
 		at += max(q.Exponential(mean), time.Millisecond)

@@ -28,7 +28,7 @@ func (in *Injector) resolve(p *planned, at *kernel.Node) []*kernel.Node {
 		}
 		return []*kernel.Node{at}
 	}
-	group := in.groups[p.Target.Group]
+	group := in.members(p.Target.Group)
 	if restartsAll := p.Kind == Outage || p.Kind.restarts() && p.Target.Pick == All; !restartsAll {
 		group = in.working(group)
 	}
@@ -79,7 +79,7 @@ func (in *Injector) sameMinority(group string, least int) []*kernel.Node {
 // eligible reports whether a random fault may hit n: it must be in a state in
 // which the fault would change something, and have the role.
 func (in *Injector) eligible(p *planned, n *kernel.Node) bool {
-	if !p.canChange(n) {
+	if !p.canChange(n) || p.limited && !p.in.mayDestroy(p.Kind, n) {
 		return false
 	}
 	if p.Target.Role == "" {
@@ -132,13 +132,13 @@ func (p *planned) pick(from []*kernel.Node, group int) []*kernel.Node {
 	return from
 }
 
-// sample draws n of the nodes. It reorders them in place.
-func sample(nodes []*kernel.Node, n int, q kernel.Seq) []*kernel.Node {
+// sample draws n elements of a list. It reorders the list in place.
+func sample[T any](list []T, n int, q kernel.Seq) []T {
 	for i := range n {
-		j := i + int(q.Below(uint64(len(nodes)-i)))
-		nodes[i], nodes[j] = nodes[j], nodes[i]
+		j := i + int(q.Below(uint64(len(list)-i)))
+		list[i], list[j] = list[j], list[i]
 	}
-	return nodes[:n]
+	return list[:n]
 }
 
 // count draws how many nodes of a group of n a pick means.
@@ -168,7 +168,7 @@ func (in *Injector) taken(p *planned, nodes []*kernel.Node) []*kernel.Node {
 	case p.Kind != Partition:
 		return nodes
 	}
-	servers := in.working(in.groups["servers"])
+	servers := in.working(in.members("servers"))
 	if outside := without(servers, nodes); 2*len(outside) < len(servers) {
 		return outside
 	}
@@ -179,7 +179,7 @@ func (in *Injector) taken(p *planned, nodes []*kernel.Node) []*kernel.Node {
 // leave no majority of the servers in it. Of one or two servers one may go:
 // else nothing could happen to them.
 func (in *Injector) exhausted(nodes []*kernel.Node) bool {
-	servers := in.working(in.groups["servers"])
+	servers := in.working(in.members("servers"))
 	out, taken := 0, 0
 	for _, n := range servers {
 		hit := slices.Contains(nodes, n)
@@ -190,7 +190,7 @@ func (in *Injector) exhausted(nodes []*kernel.Node) bool {
 			out++
 		}
 	}
-	return taken > 0 && out > max((len(servers)-1)/2, 1)
+	return taken > 0 && out > max((len(servers)-1)/2, 1, in.redundancy.Tolerated)
 }
 
 func names(nodes []*kernel.Node) []string {

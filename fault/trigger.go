@@ -301,7 +301,7 @@ func (p *planned) dueOn(n *kernel.Node) bool {
 		p.seen = map[*kernel.Node]int{}
 	}
 	p.seen[n]++
-	if !slices.Contains(p.in.groups[p.Target.Group], n) || !p.in.eligible(p, n) || !p.match() {
+	if !slices.Contains(p.in.members(p.Target.Group), n) || !p.in.eligible(p, n) || !p.match() {
 		return false
 	}
 	p.When.Node, p.When.Nth, p.When.Chance = n.Name(), p.seen[n], 0

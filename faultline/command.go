@@ -232,10 +232,40 @@ func (c *Command) Role(name, gains string, loses ...string) *Command {
 	return c
 }
 
+// RolesPerShard lets each [Command.Role] hold for one shard. prefix is the text before the name of the shard in the lines that
+// change a role. For lines such as `msg="became leader" shard=3 term=7`:
+//
+//	Role("leader", "became leader", "stepped down").RolesPerShard("shard=")
+//
+// A story then says "becomes leader of shard 3". Faults aim at a server that has the role for any shard. A line without the
+// prefix is about the whole server.
+func (c *Command) RolesPerShard(prefix string) *Command {
+	if !c.world.before("Command.RolesPerShard") {
+		return c
+	}
+	if prefix == "" || strings.Contains(prefix, "\n") {
+		const format = "faultline: RolesPerShard(%q) of %s: give it the text before the shard in one line, such as \"shard=\""
+		c.world.Sim().Misuse(fmt.Errorf(format, prefix, c.command.Name))
+	}
+	c.command.ShardPrefix = prefix
+	return c
+}
+
 // Job declares that the command runs to completion, as a migration does. It is ready once it has exited
 // with code 0, see [World.Ready]. It runs again when its node restarts. After the start-up phase, random
 // faults spare it, except those that restart all servers.
 func (c *Command) Job() *Command { return c.Ready(c.command.MakeJob()) }
+
+// Spare keeps the servers of the command from starting, and moves them from the group "servers" to the group "spares".
+// A fault of kind [fault.Join] starts one of them. A workload with Members does that, and adds the server to the cluster.
+func (c *Command) Spare() *Command {
+	if c.world.before("Command.Spare") {
+		for _, m := range c.command.Machines {
+			c.world.parts.Machines.MakeSpare(m)
+		}
+	}
+	return c
+}
 
 // StartAfter delays the first start of the command until nodes are ready, see [World.StartAfter].
 func (c *Command) StartAfter(nodes ...*Node) *Command {

@@ -116,13 +116,12 @@ func (w *World) CrashProfile(p simdisk.Profile, nodes ...*Node) {
 // A panic in an HTTP handler fails the run too, unless its value is [net/http.ErrAbortHandler]. So does a runtime
 // error that a middleware recovers and turns into status 500. If such a panic is deliberate, the process goes on.
 // So it does for the error of a write to a client that has gone, and under a workload for all but runtime errors.
+// A further call adds to the first.
 func (w *World) FailStop(deliberate func(n *Node, message string) bool) {
 	if !w.before("FailStop") || deliberate == nil {
 		return
 	}
-	isDeliberate := func(n *kernel.Node, message string) bool { return deliberate(w.node(n), message) }
-	w.Sim().FailStop(isDeliberate)
-	w.parts.Programs.FailStop(isDeliberate)
+	w.parts.AddFailStop(func(n *kernel.Node, message string) bool { return deliberate(w.node(n), message) })
 }
 
 // Supervise restarts nodes after delay when they exit on their own, through [kernel.Node.Kill] or

@@ -11,7 +11,8 @@ import (
 )
 
 // Admin is an administrative operation, such as a snapshot, a compaction, a leadership transfer or the removal of a
-// member. An operator calls it alongside the faults, and repeats it while a server is away. An error of Do fails no run.
+// member for a while. An operator calls it alongside the faults, and repeats it while a server is away. An error of Do fails no run.
+// [Members] changes the members for good.
 type Admin struct {
 	// Name is what the history calls the operation, such as "transfer". Required.
 	Name string
@@ -75,20 +76,28 @@ type membership struct {
 func (c *cluster) addOperators() {
 	for i, a := range c.admins {
 		name := fmt.Sprint("operator-", i+1)
-		pace := c.outages.newPace(name)
-		due := func() (count int, goesOn bool) {
-			c.simulator(func() {
-				c.outages.look()
-				count, goesOn = pace.adminRounds(), c.now() < c.quiet()
-			})
-			return count, goesOn
-		}
-		c.addClient(name, func(me *caller) {
-			for round := range me.process.OperationsAtTicks(c.times.tick, due) {
-				me.administer(round, a)
-			}
-		})
+		c.addPacedClient(name, c.outages.newPace(name).adminRounds, func(me *caller, round int) { me.administer(round, a) })
 	}
+	if c.roster.api != nil {
+		c.addMembersOperator()
+	}
+}
+
+// addPacedClient adds a client that makes one round at a time until the faults end. rounds runs within the simulator, and returns 1
+// if a round begins at the current tick.
+func (c *cluster) addPacedClient(name string, rounds func() int, do task) {
+	due := func() (count int, goesOn bool) {
+		c.simulator(func() {
+			c.outages.look()
+			count, goesOn = rounds(), c.now() < c.quiet()
+		})
+		return count, goesOn
+	}
+	c.addClient(name, func(me *caller) {
+		for round := range me.process.OperationsAtTicks(c.times.tick, due) {
+			do(me, round)
+		}
+	})
 }
 
 // adminRounds is like [pace.rounds] for an operator. An operator rests in half of the periods, and hurries while a server is away.
@@ -105,7 +114,7 @@ func (p pace) adminRounds() int {
 // administer is one round of an operator.
 func (c *caller) administer(round int, a Admin) {
 	r := c.process.Rand
-	target, lasts := c.names[r.IntN(len(c.names))], time.Duration(r.Int64N(int64(2*c.times.takeover)))
+	target, lasts := c.drawServer(r), time.Duration(r.Int64N(int64(2*c.times.takeover)))
 	if a.Undo == nil {
 		c.callAny(round, a.do(target))
 		return

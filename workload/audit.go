@@ -181,10 +181,24 @@ func (a *audit) survivors() (names []string) {
 	return names
 }
 
-// mustServe reports whether enough servers are left to serve every part. Only the promise of progress says that a majority is enough.
+// mustServe reports whether enough servers are left to serve every part. Only the promise of progress says that a quorum is enough.
 func (a *audit) mustServe() bool {
-	left := len(a.survivors())
-	return left == len(a.servers) || a.opt.promises(Progress) && left > len(a.servers)/2
+	var left, members, tolerated int
+	survivors := a.survivors()
+	a.simulator(func() {
+		left, members, tolerated = len(except(survivors, a.damaged())), len(a.roster.current), a.toleratedOf(a.roster.current)
+	})
+	return left == members || a.opt.promises(Progress) && !a.lessons.topology.hasSoleOwners && members-left <= tolerated
+}
+
+// damaged returns the names of the servers that may refuse every call, see [DamagedFiles].
+func (a *audit) damaged() (names []string) {
+	for _, server := range a.servers {
+		if a.isDamaged(server) {
+			names = append(names, server.Name())
+		}
+	}
+	return names
 }
 
 // late returns the verdict for a system that has not recovered by now.
@@ -193,7 +207,7 @@ func (a *audit) late(check, problem string, err error) verdict {
 	return verdict{check: check, harm: problem, err: fmt.Errorf("%s %v after the faults, so %s\n%w", problem, waited, noLevel, err), ahead: open}
 }
 
-// readServers undoes the changes of the membership, and then makes one round of the survey.
+// readServers undoes or finishes the changes of the membership, and then makes one round of the survey.
 func (a *audit) readServers(s *survey) verdict {
 	mustServe := a.mustServe()
 	for ; len(a.undos) > 0 && mustServe; a.undos = a.undos[1:] {
@@ -201,7 +215,10 @@ func (a *audit) readServers(s *survey) verdict {
 			return a.late(checkResponds, "a membership change cannot be undone", errors.New(got.String()))
 		}
 	}
-	return a.askAll(s, mustServe)
+	if err := a.finishChanges(); err != nil && mustServe {
+		return a.late(checkResponds, "a membership change does not end", err)
+	}
+	return a.askAll(s, a.mustServe())
 }
 
 // askAll makes one round of a survey. The verdict says if a server has not recovered, or else if the servers differ.
@@ -227,8 +244,11 @@ func (a *audit) askAll(s *survey, mustServe bool) (unsettled verdict) {
 
 // checkRecovery demands that some server shows a part, and that each other server turns the call away as a healthy server does.
 func (a *audit) checkRecovery(s *survey, r *row, survivors []string, mustServe bool) verdict {
-	var standbys []string
-	a.simulator(func() { standbys = a.mayBeSilent(s.manners, r.silent(survivors)) })
+	var standbys, damaged []string
+	a.simulator(func() {
+		damaged = a.damaged()
+		standbys = a.mayBeSilent(s.manners, except(r.silent(survivors), damaged))
+	})
 	var failures, unusual []error
 	for _, node := range survivors {
 		v := r.visits[node]
@@ -237,7 +257,7 @@ func (a *audit) checkRecovery(s *survey, r *row, survivors []string, mustServe b
 		}
 		failures = append(failures, v.failure())
 		isUsual := slices.Contains(standbys, node) || v.last.isAnswered && a.isUsual(s.manners, v.last)
-		if r.isDigest || v.hasBegun || r.isAstray(v) || !isUsual {
+		if (r.isDigest || v.hasBegun || r.isAstray(v) || !isUsual) && !slices.Contains(damaged, node) {
 			unusual = append(unusual, v.failure())
 		}
 	}

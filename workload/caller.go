@@ -151,6 +151,9 @@ func (c *caller) newCall(ctx context.Context, op *operation, node string) Call {
 // learn notes that a call has returned.
 func (c *cluster) learn(op operation, r result) {
 	c.running--
+	if op.object != nil && c.outages == nil {
+		c.lessons.topology.noteResponder(r)
+	}
 	if op.object != nil && op.repeats == nil {
 		op.object.learn(r.Operation)
 		c.noteSent(op, r)
@@ -168,6 +171,7 @@ func (c *cluster) learn(op operation, r result) {
 		c.confirmer, c.freshest = inputOf(r.Operation).Node, cmp.Or(op.readBack, c.freshest)
 	}
 	c.outages.noteWrite(op.function, r)
+	c.progress.noteWrite(op, r)
 }
 
 // callAny calls the servers in turn until a server accepts. It begins with the server that has last confirmed a write.
@@ -175,7 +179,7 @@ func (c *cluster) learn(op operation, r result) {
 func (c *caller) callAny(round int, op operation) (r result) {
 	var node string
 	c.simulator(func() { node = c.accepting() })
-	for range c.names {
+	for range c.called() {
 		if r = c.call(round, op, node); r.err != nil && r.redirect != "" {
 			r = c.call(round, op, r.redirect)
 		}

@@ -29,12 +29,12 @@ type role struct {
 // addClients adds the clients that work during the faults.
 func (c *cluster) addClients() {
 	for i, node := range c.names {
-		c.addRole("client-"+node, c.stayingRole(i))
+		c.addRole("client-"+node, c.whileCalled(i, c.stayingRole(i)))
 	}
 	c.addRole("client-roaming", c.roamingRole())
 	for i, node := range c.names {
-		c.addRole("burst-"+node, c.burstRole(i))
-		c.addRole("probe-"+node, c.probeRole(i))
+		c.addRole("burst-"+node, c.whileCalled(i, c.burstRole(i)))
+		c.addRole("probe-"+node, c.whileCalled(i, c.probeRole(i)))
 	}
 	for _, o := range c.objects {
 		if p, ok := o.(provoker); ok {
@@ -43,6 +43,18 @@ func (c *cluster) addClients() {
 	}
 	c.addLargeWriter()
 	c.addRepeater()
+}
+
+// whileCalled lets the client of one server rest before that server joins, and after its removal.
+func (c *cluster) whileCalled(server int, does role) role {
+	demand := does.demand
+	does.demand = func() int {
+		if rounds := demand(); c.isCalled(c.servers[server]) {
+			return rounds
+		}
+		return 0
+	}
+	return does
 }
 
 // stayingRole reads and writes at one server, even while that server is cut off or paused.
@@ -75,9 +87,9 @@ func (c *cluster) roamingRole() role {
 		},
 		plan: func(r *rand.Rand, id string) task {
 			op := c.objects[r.IntN(len(c.objects))].write(r, id, false)
-			when, reader := r.IntN(4), c.names[r.IntN(len(c.names))]
+			when, reader := r.IntN(4), c.drawServer(r)
 			readsDuring, readsAfter := when == 3 && !c.hasCallbacks, when == 2 || when == 3 && c.hasCallbacks
-			if isLost {
+			if isLost || c.isRemoved(node) {
 				node = cmp.Or(take(&redirect), c.after(node))
 			}
 			isLost = true // until the write has succeeded
@@ -105,7 +117,7 @@ func (c *cluster) roamingRole() role {
 
 // readBack reads the effect of a write at each server in turn, beginning with node.
 func (c *caller) readBack(round int, write operation, node string) {
-	for i := 0; i < len(c.names) && write.readBack != nil && c.now() < c.quiet(); i++ {
+	for i := 0; i < len(c.called()) && write.readBack != nil && c.now() < c.quiet(); i++ {
 		c.call(round, *write.readBack, node)
 		node = c.after(node)
 	}

@@ -24,8 +24,9 @@ const defaultBudget = 2 * time.Minute
 //
 // Add also changes the faults and two defaults:
 //
-//   - The faults are [fault.Default] and [fault.LongOutages], unless the setup calls [faultline.World.Faults]. While
-//     [Progress] is promised, the kinds of outage among the faults also outlast its bound.
+//   - The faults are [fault.Default], [fault.LongOutages] and [fault.Operations], unless the setup calls [faultline.World.Faults].
+//     While [Progress] is promised, the kinds of outage among the faults also outlast its bound. [Options.Survives], [Members]
+//     and a second version of the servers add their own faults.
 //   - The length of a run follows from the takeover, unless [faultline.Options] has a Duration or a QuietFor. In any case
 //     the run goes on until the replicas have been compared.
 //   - The budget is two minutes, unless FAULTLINE_BUDGET or the number of seeds is set.
@@ -45,7 +46,7 @@ func Add(w *faultline.World, opt Options, workloads ...Workload) {
 		return
 	}
 	first, isRehearsal := c.parts.Rehearsal(c.outline)
-	c.traffic = watchTraffic(c.parts.Machines.Net, c.names)
+	c.traffic = watchTraffic(c.parts.Machines.Net, slices.Concat(c.servers, c.roster.spares))
 	c.lessons, _ = first.Lessons.(*lessons)
 	if c.lessons == nil { // the first run comes next, or this is it
 		c.lessons = newLessons()
@@ -55,7 +56,10 @@ func Add(w *faultline.World, opt Options, workloads ...Workload) {
 		return
 	}
 	c.times = timesOf(opt, c.lessons, c.lease)
+	c.pools = c.findPools()
+	c.enlist(c.roster.spares...)
 	c.setDefaults()
+	c.addMishaps()
 	c.parts.Promises = opt.demands(c.lease)
 	c.outages = watchOutages(c)
 	c.addClients()
@@ -74,9 +78,10 @@ type cluster struct {
 	opt   Options
 
 	servers       []*kernel.Node
-	names         []string // of the servers
-	hasCallbacks  bool     // the servers are callback nodes, and so are the clients
-	testsServices bool     // the world has no servers but ready-made services
+	names         []string         // of the servers
+	pools         [][]*kernel.Node // see [cluster.findPools]
+	hasCallbacks  bool             // the servers are callback nodes, and so are the clients
+	testsServices bool             // the world has no servers but ready-made services
 	lessons       *lessons
 	times         times
 
@@ -98,6 +103,8 @@ type cluster struct {
 	members    membership
 	retries    retries
 	largeBytes map[sizable]int // of the large values that were written
+	roster     roster
+	progress   *progress // nil unless the run checks it
 
 	isUndecided bool // a search for an order has reached its limit
 }
@@ -131,7 +138,11 @@ func (c *cluster) configure(workloads []Workload) error {
 	if len(c.objects) == 0 {
 		return errors.New("nothing is written; pass Keys or another workload to Add")
 	}
-	return nil
+	if q := c.opt.Quorum; q < 0 || q > len(c.servers) {
+		return fmt.Errorf("Options.Quorum is %d; it must be from 0 to the %d servers that clients call", q, len(c.servers))
+	}
+	c.roster.founders, c.roster.current = slices.Clone(c.servers), slices.Clone(c.servers)
+	return cmp.Or(c.checkMishaps(), c.checkMembers())
 }
 
 func (c *cluster) findServers() error {
@@ -186,7 +197,7 @@ func (c *cluster) addObject(o object, outline string, writes ...function) error 
 
 func (c *cluster) setDefaults() {
 	c.parts.Budget, c.parts.Plan.MayStall = defaultBudget, !c.opt.promises(Progress)
-	rules := slices.Concat(fault.Default(), fault.LongOutages())
+	rules := slices.Concat(fault.Default(), fault.LongOutages(), fault.Operations())
 	if c.testsServices { // their data is not on a simulated disk
 		rules = slices.DeleteFunc(rules, func(r fault.Rule) bool {
 			kind, _ := r.Kind.Info()
@@ -194,6 +205,7 @@ func (c *cluster) setDefaults() {
 		})
 	}
 	c.parts.Plan.SetDefaultRules(rules)
+	c.parts.Plan.ShardTakeover = c.lessons.topology.shardTakeover
 	if c.parts.Plan.IsDefault {
 		c.parts.Plan.SetOwnLengths(c.times.faultPhase, c.times.takeover)
 	}
@@ -215,11 +227,17 @@ func (c *cluster) now() time.Duration { return c.parts.Sim.Now().Sub(0) }
 func (c *cluster) quiet() time.Duration { return c.parts.Plan.Quiet }
 
 // accepting returns the server that is most likely to accept a write.
-func (c *cluster) accepting() string { return cmp.Or(c.confirmer, c.names[0]) }
+func (c *cluster) accepting() string {
+	if c.confirmer == "" || c.isRemoved(c.confirmer) {
+		return c.called()[0]
+	}
+	return c.confirmer
+}
 
 // after returns the server that follows a server, or the first server if node is none.
 func (c *cluster) after(node string) string {
-	return c.names[(slices.Index(c.names, node)+1)%len(c.names)]
+	names := c.called()
+	return names[(slices.Index(names, node)+1)%len(names)]
 }
 
 // operationsOf returns the history of an object.

@@ -9,9 +9,7 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/history"
-	"github.com/hmdsefi/faultline/internal/runner/takeover"
 	"github.com/hmdsefi/faultline/internal/runner/world/machines"
-	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/workload/internal/layout"
 )
 
@@ -137,60 +135,6 @@ func (r *rehearsal) noteSilences(s *survey) {
 	seen.responding = len(running) - seen.silent
 }
 
-// measureTakeover pauses each server in turn, until another server confirms a write. A pause is the slowest fault to
-// notice, because it resets no connection.
-func (r *rehearsal) measureTakeover() {
-	if !r.awaitWrite(nil) { // an administrative operation may have caused an election
-		return
-	}
-	for _, victim := range r.servers {
-		pausedAt := r.now()
-		r.strike(victim.Pause)
-		isReplaced := r.awaitWrite(victim)
-		var took time.Duration
-		r.simulator(func() {
-			took, _ = takeover.Measure(r.world.History().All(), takeover.Outage{Start: pausedAt, End: r.now() + 1}, r.parts.Plan.Writes)
-		})
-		r.strike(victim.Resume)
-		if !isReplaced { // the long outages of the search show that
-			return
-		}
-		r.lessons.takeover = max(r.lessons.takeover, took)
-		r.client.Sleep(max(2*took, time.Second)) // it catches up
-	}
-}
-
-// strike does something to a node, in an event of its own.
-func (r *rehearsal) strike(f func()) {
-	r.simulator(func() { r.parts.Sim.After(0, f) })
-	r.client.Sleep(time.Microsecond)
-}
-
-// awaitWrite waits until a server other than the victim confirms a write. Its timeouts grow with the time that has passed, so a
-// request that hangs spoils the measurement only a little.
-func (r *rehearsal) awaitWrite(victim *kernel.Node) bool {
-	defer func(timeout time.Duration) { r.timeout = timeout }(r.timeout)
-	limit := longestTakeover
-	if !r.opt.promises(Progress) { // only the length of a run depends on it
-		limit = 3 * time.Minute
-	}
-	for began := r.now(); r.now()-began < limit; {
-		for _, server := range r.servers {
-			if server == victim {
-				continue
-			}
-			step := max(shortestPause, (r.now()-began)/16)
-			r.timeout = max(step, 8*r.lessons.latency)
-			got := r.call(0, r.nextWrite(r.objects[0]), server.Name())
-			if got.err == nil {
-				return true
-			}
-			r.client.Sleep(max(got.Invoke.Time+step-r.now(), 0))
-		}
-	}
-	return false
-}
-
 // tryPowerLoss finds callback servers that keep their data outside the simulation, where no fault can reach it.
 func (r *rehearsal) tryPowerLoss() error {
 	var holders []*machines.Machine
@@ -227,10 +171,7 @@ func wasWrittenIn(records []record, value string) bool {
 
 // disklessMachines returns the machines other than clients, if the test's faults let them crash, and none has written to its disk.
 func (c *cluster) disklessMachines() (all []*machines.Machine) {
-	isCrash := func(kind fault.Kind) bool {
-		return c.parts.Plan.IsScripted(kind) || slices.ContainsFunc(c.parts.Plan.Rules(), func(r fault.Rule) bool { return r.Kind == kind })
-	}
-	mayCrash := !c.parts.Plan.HasRules() || slices.ContainsFunc([]fault.Kind{fault.Kill, fault.PowerLoss, fault.Outage}, isCrash)
+	mayCrash := !c.parts.Plan.HasRules() || slices.ContainsFunc([]fault.Kind{fault.Kill, fault.PowerLoss, fault.Outage}, c.hasFaults)
 	if !mayCrash || !c.hasCallbacks || !c.opt.promises(Persistence) {
 		return nil
 	}

@@ -46,9 +46,9 @@ func (s silences) allows(servers int) int {
 // mayBeSilent returns the servers that need not respond, among those that have not.
 func (c *cluster) mayBeSilent(m *manners, silent []string) (excused []string) {
 	const steadyFor = time.Minute // since its last exit; a server in a crash loop is no standby
-	allowed := m.silences.allows(len(c.servers))
+	allowed := m.silences.allows(len(c.roster.current))
 	if c.parts.Draws.UsesSeed() {
-		allowed = max(allowed, len(c.servers)-len(c.calm.answered))
+		allowed = max(allowed, len(c.roster.founders)-len(c.calm.answered))
 	}
 	for _, node := range silent {
 		server := c.parts.Sim.Node(node)
@@ -96,5 +96,5 @@ func (c *cluster) isUsual(m *manners, r result) bool {
 	case !c.parts.Draws.UsesSeed():
 		return false
 	}
-	return m == &c.lessons.writes || c.calm.usual[habit] || len(c.calm.answered) < len(c.names)
+	return m == &c.lessons.writes || c.calm.usual[habit] || len(c.calm.answered) < len(c.roster.founders)
 }

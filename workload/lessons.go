@@ -19,6 +19,7 @@ type lessons struct {
 	idleErrors map[string]idleError // by the kind of the error
 
 	reads, writes manners
+	topology      topology
 
 	capacities           map[string]capacity // by the name of the object
 	subscribesEverywhere bool                // each server delivers the changes of the stream

@@ -8,7 +8,7 @@ import (
 	"github.com/hmdsefi/faultline/history"
 )
 
-// Workload is [Keys], [Counter], [Log], [Queue], [Lock], [Set], [Stream], [Transactions] or [Admin].
+// Workload is [Keys], [Counter], [Log], [Queue], [Lock], [Set], [Stream], [Transactions], [Admin] or [Members].
 type Workload interface {
 	// addTo checks the workload, and adds it to a run.
 	addTo(c *cluster) error

@@ -9,12 +9,16 @@ import (
 	"github.com/hmdsefi/faultline/faultline"
 )
 
-// Options says what the system promises. The zero value demands the most.
+// Options says what the system promises. The zero value demands the strongest level and all of its promises.
 type Options struct {
 	// Level says what reads may return.
 	Level Level
 	// Without drops promises that every level makes, such as Persistence|Progress.
 	Without Promise
+	// Survives adds the mishaps that the system also promises to survive, such as EmptyDisk|NewAddress.
+	Survives Mishap
+	// Quorum is how many servers a write needs, for [Progress]. 0 means a majority.
+	Quorum int
 	// Servers are the nodes that clients call. Nil means all servers that the setup has added so far. Without any, it means
 	// the ready-made services, such as a database.
 	Servers []*faultline.Node
@@ -76,8 +80,8 @@ const (
 	Persistence
 	// Convergence promises that all servers return the same values once the faults are over and the clients are silent.
 	Convergence
-	// Progress promises that writes succeed while a majority of the servers is up and connected. Without it, they must still
-	// succeed after the faults.
+	// Progress promises that writes succeed while a majority of the servers is up and connected, see [Options.Quorum]. That holds
+	// for each key. Without it, writes must still succeed after the faults.
 	Progress
 
 	allPromises = Durability | Persistence | Convergence | Progress
@@ -94,6 +98,14 @@ func (o Options) demands(lease time.Duration) (names []string) {
 		if o.promises(1 << i) {
 			names = append(names, "the promise "+name)
 		}
+	}
+	for i, name := range mishapNames {
+		if o.survives(1 << i) {
+			names = append(names, "the promise "+name)
+		}
+	}
+	if o.Quorum > 0 {
+		names = append(names, fmt.Sprint("the quorum of ", o.Quorum))
 	}
 	if o.Within > 0 {
 		names = append(names, fmt.Sprint("the bound of ", o.Within))
@@ -115,6 +127,10 @@ func (o Options) validate() error {
 		return fmt.Errorf("Options.Without is %d; combine Durability, Persistence, Convergence and Progress", o.Without)
 	case o.LargestValue < 0 || o.LargestValue > mostLargestValue:
 		return fmt.Errorf("Options.LargestValue is %d; it must be from 0 to %d", o.LargestValue, mostLargestValue)
+	case o.Survives&^allMishaps != 0:
+		return fmt.Errorf("Options.Survives is %d; combine EmptyDisk, NewAddress, DamagedFiles and HungDisk", o.Survives)
+	case !o.promises(Progress) && (o.survives(HungDisk) || o.Quorum != 0):
+		return errors.New("Options.Without drops Progress, so HungDisk and Options.Quorum would have no effect; remove them, or promise Progress")
 	case !o.promises(Durability) && o.Level != Eventual:
 		return fmt.Errorf("Options.Without drops Durability, but the level %v lets no confirmed write get lost; "+
 			"drop Persistence for a store in memory, or use the level Eventual", o.Level)

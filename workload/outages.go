@@ -25,11 +25,13 @@ type outages struct {
 	stirredAt    time.Duration // the last change of any fault, or the last takeover
 	confirmedAt  time.Duration // of the latest write
 	silenceEnded time.Duration // when clients have last gone back to work
+	hung         []string      // see [cluster.hungDisks]
+	hangEnded    time.Duration // when that list has last become empty
 
 	// These fields describe the current period.
 	period     uint64
 	began      time.Duration
-	shape      []bool // for each pair of servers, whether the first is up and reaches the second
+	shape      []bool // for each pair of servers, whether the first is up and reaches the second, or one is not called
 	away       []bool // for each server, whether it is out of touch with a majority
 	hasWritten bool   // a write has begun in the period, and has succeeded
 	backlog    int    // writes that follow that write
@@ -75,6 +77,9 @@ func (o *outages) NodeChanged(n *kernel.Node, change kernel.Change) {
 	if change == kernel.Killed && o.parts.Sim.Current() == n {
 		o.exits[n] = at.Time
 	}
+	if change == kernel.Started {
+		o.noteStart(n)
+	}
 	switch {
 	case change == kernel.Resumed: // it finds the messages that have waited
 		o.traffic.wake(n)
@@ -86,21 +91,16 @@ func (o *outages) NodeChanged(n *kernel.Node, change kernel.Change) {
 	}
 }
 
-// isGone reports whether a server need not recover. A fault has removed it for good, or it refuses to run on data that a fault
-// has destroyed.
+// isGone reports whether a server need not recover. It is no member, or a fault has removed it for good, or it refuses to run
+// on data that a fault has destroyed.
 func (o *outages) isGone(server *kernel.Node) bool {
 	exitedAt, hasExited := o.exits[server]
 	isDown := server.State() == kernel.Down
 	hasStopped := hasExited && (isDown || exitedAt >= o.quiet())
-	if !isDown && !hasStopped {
-		return false
-	}
-	return slices.ContainsFunc(o.parts.Machines.Injector.Faults(), func(f fault.Fault) bool {
-		kind, _ := f.Kind.Info()
-		removes := f.Kind == fault.Leave || f.Kind == fault.LoseNode
-		destroys := kind.Effects&(fault.DamagesFiles|fault.EmptiesDisk|fault.ExchangesDisks) != 0
-		return f.Outcome == fault.Fired && slices.Contains(f.Nodes, server.Name()) && (removes && isDown || destroys && hasStopped)
-	})
+	return !slices.Contains(o.roster.current, server) ||
+		isDown && o.hasSuffered(server, fault.Leave, fault.LoseNode) ||
+		hasStopped && o.hasSuffered(server, fault.Corrupt, fault.SwapDisks) ||
+		hasStopped && o.hasSuffered(server, fault.WipeDisk) && !o.opt.survives(EmptyDisk)
 }
 
 // look finds out what has changed since the last tick.
@@ -112,6 +112,7 @@ func (o *outages) look() {
 	isFirst, changes := o.lookedAt < 0, o.parts.Machines.Injector.Changes()
 	if isFirst || changes != o.faultChanges {
 		o.stirredAt = now
+		o.lookAtDisks()
 	}
 	if o.firstFault == 0 && changes != 0 && (!isFirst && changes != o.faultChanges || len(o.world.Active()) > 0) {
 		o.firstFault = now
@@ -122,14 +123,24 @@ func (o *outages) look() {
 		o.beginPeriod(isFirst)
 	}
 	shouldWrite := slices.Contains(o.away, false) && (!o.isSilent || !o.hasWritten)
-	o.suspendStalls(shouldWrite && now-max(o.began, o.confirmedAt) > o.times.stallsWithin())
+	limit := o.times.stallsWithin()
+	o.suspendStalls(shouldWrite && now-max(o.began, o.confirmedAt) > limit || o.progress.isShardStalled(limit))
+}
+
+func (o *outages) lookAtDisks() {
+	wasHung := len(o.hung) > 0
+	if o.hung = o.hungDisks(); wasHung && len(o.hung) == 0 {
+		o.hangEnded = o.now()
+	}
 }
 
 func (o *outages) currentShape() []bool {
 	shape := make([]bool, 0, len(o.servers)*len(o.servers))
 	for _, from := range o.servers {
 		for _, to := range o.servers {
-			shape = append(shape, from.State() == kernel.Up && (from == to || o.parts.Machines.Net.Open(from.Name(), to.Name())))
+			isUp := from.State() == kernel.Up && !slices.Contains(o.hung, from.Name())
+			isLinked := isUp && (from == to || o.parts.Machines.Net.Open(from.Name(), to.Name()))
+			shape = append(shape, isLinked || !o.isCalled(from) || !o.isCalled(to))
 		}
 	}
 	return shape
@@ -138,12 +149,12 @@ func (o *outages) currentShape() []bool {
 // isAway reports whether a server cannot exchange messages with a majority.
 func (o *outages) isAway(server int) bool {
 	n, reached := len(o.servers), 0
-	for other := range n {
-		if o.shape[server*n+other] && o.shape[other*n+server] {
+	for other, node := range o.servers {
+		if o.isCalled(node) && o.shape[server*n+other] && o.shape[other*n+server] {
 			reached++
 		}
 	}
-	return reached <= n/2
+	return reached <= len(o.called())/2
 }
 
 // beginPeriod draws the load of a new period.

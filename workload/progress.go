@@ -1,72 +1,269 @@
 package workload
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/history"
+	"github.com/hmdsefi/faultline/internal/runner/world/checks"
+	"github.com/hmdsefi/faultline/kernel"
 )
 
-// checkProgress adds the check that a connected majority confirms writes during the faults, and outages that are long enough for it.
+// progress checks that the servers confirm writes during the faults, while enough of them are up and connected.
+type progress struct {
+	*cluster
+	calm checks.Calm
+	// shards has one entry for each piece, because one dead shard would hide behind the writes of the others.
+	shards []*shard
+
+	hasStalledOnHungDisk bool // and the test does not promise HungDisk
+}
+
+// shard is what clients have seen of one piece.
+type shard struct {
+	piece
+	confirmedAt time.Duration
+	confirmers  []*kernel.Node
+
+	// These fields describe the probes that have failed since then, each at every server.
+	failures     int
+	failingSince time.Duration
+	failedAt     time.Duration // when the latest has begun
+	tries        []string      // of the latest
+}
+
+// checkProgress adds the check, and outages that are long enough for it.
 func (c *cluster) checkProgress() {
-	if len(c.servers) > 2 { // otherwise no outage leaves a majority
+	p := &progress{cluster: c}
+	c.progress, p.calm = p, c.parts.Checks.OwnProgress(checkProgress, c.times.tick, p.check)
+	if pieces := c.pieces(); len(pieces) > 1 && len(slices.Concat(c.pools...)) > 1 {
+		for _, one := range pieces {
+			p.shards = append(p.shards, &shard{piece: one})
+		}
+		c.addPacedClient("probe-shards", p.probesDue, p.probe)
+	}
+	if slices.ContainsFunc(c.pools, func(pool []*kernel.Node) bool { return c.toleratedOf(pool) > 0 }) {
 		c.parts.Plan.Outlast = c.longestStall()
 	}
-	c.parts.Checks.WhileCalm(checkProgress, c.times.tick, func(calmSince time.Duration) error {
-		bound, now := c.times.within+c.outages.backoff(calmSince), c.now()
-		if m := c.members; now >= c.quiet() || m.isChanged || m.isUnsure || now-max(calmSince, c.outages.confirmedAt) < bound {
-			return nil
-		}
-		stalledSince := max(calmSince, c.members.settledAt, c.outages.silenceEnded, c.stallBegan())
-		if now-stalledSince < bound {
-			return nil
-		}
-		if err := c.describeStall(stalledSince); err != nil {
-			return fmt.Errorf("did not happen within %v, and no fault has touched a majority since %v: %w", c.times.within, calmSince, err)
-		}
-		return nil
-	})
+	switch tolerated := c.toleratedOf(c.pools[0]); {
+	case tolerated > len(c.pools[0])/2:
+		c.parts.Plan.Several = fault.Majority
+	case tolerated > 1:
+		c.parts.Plan.Several = fault.Minority
+	}
 }
 
 // longestStall returns how long an outage must last so that the check can fail. Other faults may delay the start of the bound, and
-// may let it grow. Clients also need time to try each server.
+// may let it grow. Clients also need time to miss a shard, and to try each server.
 func (c *cluster) longestStall() time.Duration {
-	return c.times.within + 2*c.times.faultPhase + time.Duration(len(c.servers))*c.times.timeout
+	return 3*c.times.within/2 + 2*c.times.faultPhase + time.Duration(len(c.servers))*c.times.timeout
 }
 
-// stallBegan returns when clients have tried their first write since the last confirmed write. It returns the current time if
-// they have tried none.
-func (c *cluster) stallBegan() time.Duration {
-	var confirmed time.Duration
-	for _, r := range c.records {
-		if r.isWrite && r.Status == history.OK {
-			confirmed = max(confirmed, r.Return.Time)
+func (p *progress) check() error {
+	if m := p.members; p.now() >= p.quiet() || m.isChanged || m.isUnsure {
+		return nil
+	}
+	mayStall := len(p.outages.hung) > 0 && !p.mustReplaceHungServer()
+	if mayStall && p.hasStalledOnHungDisk {
+		return nil
+	}
+	err := p.checkStall(p.suffices, p.outages.confirmedAt, p.describeStall)
+	for _, s := range p.shards {
+		if err == nil && s.failures >= leastFailedProbes && p.outages.confirmedAt > s.failingSince {
+			err = p.checkStall(p.sufficesFor(s), s.failingSince, s.describeStall)
 		}
 	}
-	if i := slices.IndexFunc(c.records, func(r record) bool { return r.isWrite && r.Invoke.Time > confirmed }); i >= 0 {
-		return c.records[i].Invoke.Time
+	if err != nil && mayStall {
+		p.hasStalledOnHungDisk = true
+		return nil
 	}
-	return c.now()
+	return err
+}
+
+// stall says what clients have seen between two times. It returns nil unless they have tried every server in vain.
+type stall func(since, now, bound time.Duration) error
+
+// checkStall fails if writes have failed for the whole bound, while enough servers were healthy. They have not failed before earliest.
+func (p *progress) checkStall(suffices func([]*kernel.Node) bool, earliest time.Duration, describe stall) error {
+	now, since := p.now(), max(earliest, p.members.settledAt, p.outages.silenceEnded, p.outages.hangEnded)
+	if now-since < p.times.within {
+		return nil
+	}
+	calmSince, isCalm := p.calm(suffices)
+	since, bound := max(since, calmSince), p.times.within+p.outages.backoff(calmSince)
+	if !isCalm || now-since < bound {
+		return nil
+	}
+	if err := describe(since, now, bound); err != nil {
+		return fmt.Errorf("did not happen within %v, and no fault has touched %s since %v: %w\n%s", p.times.within, p.quorumText(), calmSince, err, p.advice())
+	}
+	return nil
+}
+
+func (p *progress) quorumText() string {
+	if p.opt.Quorum > 0 {
+		return "a quorum"
+	}
+	return "a majority"
+}
+
+func (p *progress) advice() string {
+	if hung := p.outages.hung; len(hung) > 0 {
+		return fmt.Sprintf("the disk of %s hangs, and the other servers must replace it", hung[0])
+	}
+	return "the test promises Progress, which a system with one fixed leader does not have; set Options.Quorum if a write needs more servers"
 }
 
 // describeStall returns an error with the last write at each server. It returns nil unless clients have lately tried
 // every server, because they fall silent on purpose.
-func (c *cluster) describeStall(since time.Duration) error {
+func (p *progress) describeStall(since, now, bound time.Duration) error {
+	if since = max(since, p.stallBegan()); now-since < bound {
+		return nil
+	}
 	var tries []string
-	lately := (since + c.now()) / 2
-	for _, node := range c.names {
-		for _, r := range slices.Backward(c.records) {
+	lately, servers := (since+now)/2, p.called()
+	for _, node := range servers {
+		for _, r := range slices.Backward(p.records) {
 			if r.isWrite && r.Done() && r.Invoke.Time > lately && inputOf(r.Operation).Node == node {
 				tries = append(tries, r.String())
 				break
 			}
 		}
 	}
-	if len(tries) < len(c.names) {
+	if len(tries) < len(servers) {
 		return nil
 	}
-	return fmt.Errorf("no write has succeeded since %v\n%s\nthe test promises Progress, which a system with shards or with one fixed leader does not have",
-		since.Round(time.Millisecond), strings.Join(tries, "\n"))
+	return fmt.Errorf("no write has succeeded since %v\n%s", since.Round(time.Millisecond), strings.Join(tries, "\n"))
+}
+
+// stallBegan returns when clients have tried their first write since the last confirmed write. It returns the current time if
+// they have tried none.
+func (p *progress) stallBegan() time.Duration {
+	if i := slices.IndexFunc(p.records, func(r record) bool { return r.isWrite && r.Invoke.Time > p.outages.confirmedAt }); i >= 0 {
+		return p.records[i].Invoke.Time
+	}
+	return p.now()
+}
+
+// leastFailedProbes keeps one unlucky probe, such as at a rate limit, from failing a run.
+const leastFailedProbes = 3
+
+func (s *shard) describeStall(since, now, _ time.Duration) error {
+	if s.failedAt < (since+now)/2 {
+		return nil
+	}
+	return fmt.Errorf("no write of %v has succeeded since %v\n%s", s.piece, since.Round(time.Millisecond), strings.Join(s.tries, "\n"))
+}
+
+// sufficesFor is like [cluster.suffices] for one piece. A piece that may have no replica needs each server that may own it.
+func (p *progress) sufficesFor(s *shard) func([]*kernel.Node) bool {
+	t := p.lessons.topology
+	if !t.hasSoleOwners {
+		return p.suffices
+	}
+	owners := s.confirmers
+	if t.forwards || s.key == "" || len(owners) == 0 {
+		owners = slices.Concat(p.pools...)
+	}
+	return func(healthy []*kernel.Node) bool { return p.suffices(healthy) && len(except(owners, healthy)) == 0 }
+}
+
+// noteWrite takes a write that has ended. p is nil unless the run checks progress.
+func (p *progress) noteWrite(op operation, r result) {
+	if p == nil || r.Status != history.OK {
+		return
+	}
+	for _, s := range p.shards {
+		if s.object != op.object || s.key != "" && s.key != keyOf(r.Operation) {
+			continue
+		}
+		s.confirmedAt, s.failures = p.now(), 0
+		if server := p.parts.Sim.Node(inputOf(r.Operation).Node); server != nil && !slices.Contains(s.confirmers, server) {
+			s.confirmers = append(s.confirmers, server)
+		}
+	}
+}
+
+// isShardStalled reports whether the probes of some piece have failed for longer than a limit. p may be nil.
+func (p *progress) isShardStalled(limit time.Duration) bool {
+	return p != nil && slices.ContainsFunc(p.shards, func(s *shard) bool { return s.failures > 0 && p.now()-s.failingSince > limit })
+}
+
+// overdue returns the piece that has gone without a write for longest, if that is long and it must accept one now. Otherwise it
+// returns nil. The other clients slow down while nothing changes, so they would seldom try one piece at every server.
+func (p *progress) overdue() *shard {
+	now := p.now()
+	rest := max(p.times.within, now-p.outages.began) / 2
+	candidates := slices.DeleteFunc(slices.Clone(p.shards), func(s *shard) bool {
+		return s.failures == 0 && now-max(s.confirmedAt, p.parts.Plan.Ready) < rest
+	})
+	slices.SortStableFunc(candidates, func(a, b *shard) int { return cmp.Compare(a.confirmedAt, b.confirmedAt) })
+	for _, s := range candidates {
+		if _, isCalm := p.calm(p.sufficesFor(s)); isCalm {
+			return s
+		}
+		s.failures = 0
+	}
+	return nil
+}
+
+// probesDue returns 1 if a probe begins at this tick. Probes rest while the other clients are silent, or while no write
+// succeeds at all.
+func (p *progress) probesDue() int {
+	o := p.outages
+	if p.now()/p.times.tick%(ticksPerTakeover/4) != 0 || o.isSilent || !o.hasWritten || p.now()-o.confirmedAt > p.times.within {
+		return 0
+	}
+	s := p.overdue()
+	if s == nil || s.failures > 0 && p.now()-s.failedAt < min((p.now()-s.failingSince)/2, p.times.within/4) {
+		return 0
+	}
+	return 1
+}
+
+// probe writes the overdue piece at each server until one confirms. It reads the piece first, because a write could hide damage.
+func (p *progress) probe(me *caller, round int) {
+	var s *shard
+	var node string
+	var isFirst bool
+	began := p.now()
+	p.simulator(func() {
+		s, node = p.overdue(), p.accepting()
+		isFirst = s != nil && s.failures == 0
+	})
+	if s == nil {
+		return
+	}
+	var tries []string
+	for i := range p.called() {
+		op := me.writeOf(s.piece, fmt.Sprint(me.id(round), "-", i+1))
+		if i == 0 && isFirst && op.readBack != nil && s.key != "" {
+			me.callAny(round, *op.readBack)
+		}
+		p.simulator(func() { op = p.carefully(op, node) })
+		if !op.function.isWrite || p.now() >= p.quiet() {
+			return
+		}
+		got := me.call(round, op, node)
+		if got.err == nil {
+			return
+		}
+		tries, node = append(tries, got.String()), p.after(node)
+	}
+	p.simulator(func() { s.noteFailure(began, tries) })
+}
+
+// noteFailure takes a probe that has failed at every server.
+func (s *shard) noteFailure(began time.Duration, tries []string) {
+	if s.confirmedAt > began { // another client has had more luck
+		return
+	}
+	if s.failures++; s.failures == 1 {
+		s.failingSince = began
+	}
+	s.failedAt, s.tries = began, tries
 }

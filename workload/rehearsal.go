@@ -75,8 +75,9 @@ func (r *rehearsal) run(phase time.Duration) error {
 			return err
 		}
 	}
-	if r.opt.Takeover == 0 && len(r.servers) > 1 {
-		r.measureTakeover()
+	r.tryPauses()
+	if err := r.tryMembers(); err != nil {
+		return err
 	}
 	for _, o := range r.objects {
 		if large, ok := o.(sizable); ok {

@@ -84,7 +84,7 @@ func (c *cluster) addRepeater() {
 			} else if len(all.sent) > 0 {
 				w = all.sent[r.IntN(len(all.sent))]
 			}
-			node := c.names[r.IntN(len(c.names))]
+			node := c.drawServer(r)
 			if w == nil || !c.mayRepeat(w) {
 				return func(*caller, int) {}
 			}

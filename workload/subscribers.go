@@ -206,7 +206,7 @@ func (sub *subscriber) prepareNext(err error) {
 		sub.next, sub.chain = sub.draws.Between(1, sub.next), sub.chain+1
 	}
 	switch {
-	case server != nil && c.outages.isGone(server):
+	case server != nil && (c.outages.isGone(server) || err != nil && c.isDamaged(server)):
 		sub.node, sub.staysHome = c.after(sub.node), false
 	case sub.staysHome:
 	case refused != nil && refused.redirect != "":

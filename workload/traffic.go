@@ -14,6 +14,14 @@ type traffic struct {
 	counts  []counts        // by the index of the node
 	// waiting has the timers that fire when a server next hears from another server.
 	waiting map[*kernel.Node][]*kernel.Timer
+	focus   *focus // may be nil
+}
+
+// focus counts the messages from one node to some other nodes.
+type focus struct {
+	from *kernel.Node
+	to   []*kernel.Node
+	sent int
 }
 
 // counts says how many messages a node has exchanged.
@@ -28,7 +36,7 @@ type segment interface {
 	Response() []byte
 }
 
-func watchTraffic(network *simnet.Network, servers []string) *traffic {
+func watchTraffic(network *simnet.Network, servers []*kernel.Node) *traffic {
 	t := &traffic{clients: map[string]bool{}, waiting: map[*kernel.Node][]*kernel.Timer{}}
 	network.Watch(func(n *kernel.Node, op simnet.Operation, when simnet.When, m simnet.Message) {
 		if s, isTCP := m.Content.(segment); isTCP && len(s.Request())+len(s.Response()) == 0 {
@@ -37,9 +45,12 @@ func watchTraffic(network *simnet.Network, servers []string) *traffic {
 		switch isSending, isOver := op == simnet.Sending, when == simnet.After; {
 		case isSending && isOver && !t.clients[m.To]:
 			t.of(n).passedOn++
+			if f := t.focus; f != nil && f.from == n && m.To != n.Name() && slices.Contains(f.to, n.Sim().Node(m.To)) {
+				f.sent++
+			}
 		case !isSending && !isOver && t.clients[m.To]: // afterward, a callback client has already ended its call
 			t.of(n).received++
-		case !isSending && isOver && len(t.waiting[n]) > 0 && n.State() == kernel.Up && slices.Contains(servers, m.From):
+		case !isSending && isOver && len(t.waiting[n]) > 0 && n.State() == kernel.Up && slices.Contains(servers, n.Sim().Node(m.From)):
 			t.wake(n)
 		}
 	})

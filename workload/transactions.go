@@ -212,7 +212,7 @@ func (t *transactions) addClients() {
 			return int(c.parts.Sim.Again(pace.ticks.Derive("number")).Between(uint64(c.now()), 2, mostRivals))
 		},
 		plan: func(r *rand.Rand, id string) task {
-			op, node := t.draw(r, id, activeKeys/2), c.names[r.IntN(len(c.names))]
+			op, node := t.draw(r, id, activeKeys/2), c.drawServer(r)
 			if c.outages.refuses[slices.Index(c.names, node)] || c.standings[node] == evasive {
 				node = c.accepting()
 			}

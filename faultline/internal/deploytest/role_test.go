@@ -60,6 +60,21 @@ func TestStoryTellsLoggedRole(t *testing.T) {
 	}
 }
 
+func TestRoleHoldsForOneShard(t *testing.T) {
+	out := run(t, func(w *faultline.World) {
+		w.Command("n1", "./testdata/member", `elected shard="a"|`).Role("leader", "elected").RolesPerShard("shard=")
+		w.Command("n2", "./testdata/member", "", "elected shard=b.|", "", "shard=a elected|").Role("leader", "elected").RolesPerShard("shard=")
+		leaders := fault.Target{Group: "servers", Role: "leader", Pick: fault.All}
+		w.Script(fault.Fault{Kind: fault.Isolate, At: 2500 * time.Millisecond, For: 2 * time.Second, Target: leaders})
+	})
+	lines, err := out.Story()
+	for _, want := range []string{"isolate on n1, n2", "n2 becomes leader of shard a", "is no longer leader of shard a"} {
+		if !strings.Contains(fmt.Sprint(lines), want) {
+			t.Errorf("want %q in %q (%v)", want, lines, err)
+		}
+	}
+}
+
 func TestBadRoleIsRefused(t *testing.T) {
 	simulated(t)
 	for want, setup := range map[string]func(*faultline.World){

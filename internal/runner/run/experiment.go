@@ -102,6 +102,8 @@ type Cluster struct {
 	HasListedOperations bool
 	// MayStall says that the test expects no takeover.
 	MayStall bool `json:",omitempty"`
+	// ShardTakeover is how long the slowest shard needs to replace a server. It is 0 unless shards fail over separately.
+	ShardTakeover time.Duration `json:",omitempty"`
 }
 
 // HasSites reports whether the system has ordinary programs, and rules for faults at their calls.

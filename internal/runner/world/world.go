@@ -4,6 +4,7 @@ package world
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/hmdsefi/faultline/internal/runner/failure"
@@ -91,7 +92,19 @@ type World struct {
 	// Promises becomes [run.System.Promises].
 	Promises []string
 
+	failStops []func(n *kernel.Node, message string) bool
+
 	stage
+}
+
+// AddFailStop says which further panics are deliberate, see faultline.World.FailStop.
+func (w *World) AddFailStop(isDeliberate func(n *kernel.Node, message string) bool) {
+	w.failStops = append(w.failStops, isDeliberate)
+	isAny := func(n *kernel.Node, message string) bool {
+		return slices.ContainsFunc(w.failStops, func(is func(*kernel.Node, string) bool) bool { return is(n, message) })
+	}
+	w.Sim.FailStop(isAny)
+	w.Programs.FailStop(isAny)
 }
 
 // newExecution returns a run with an empty world.

@@ -64,7 +64,7 @@ func (t *Table) slowestTakeover() time.Duration {
 func (t *Table) firstAllowed(victim int, kinds []fault.Kind) (d Takedown, ok bool) {
 	allowed := t.takedownsOf(victim)
 	for _, kind := range kinds {
-		if i := slices.IndexFunc(allowed, func(d Takedown) bool { return d.kind() == kind && !d.IsLong }); i >= 0 {
+		if i := slices.IndexFunc(allowed, func(d Takedown) bool { return d.kind() == kind && d.isPlain() }); i >= 0 {
 			return allowed[i], true
 		}
 	}

@@ -37,7 +37,7 @@ func (t *Table) phase() time.Duration { return t.cluster.Quiet - t.cluster.Ready
 // for the other cases.
 func (t *Table) Probes() (cases []Case) {
 	for victim := range t.servers {
-		if allowed := silentFirst(t.takedownsOf(victim)); !allowed[0].IsLong {
+		if allowed := silentFirst(t.takedownsOf(victim)); allowed[0].isPlain() {
 			probe := t.untilQuiet(allowed[0])
 			probe.IsProbe = true
 			cases = append(cases, probe)
@@ -62,13 +62,16 @@ func (t *Table) situation(d Takedown, moment Moment, length Length, followUp Fol
 func (t *Table) LearnProbe(c Case, o *Observation) {
 	victim := c.Run.Outages[0].Victim
 	t.takeovers[victim], t.isStalled[victim] = o.Takeover, o.IsStalled
+	if o.Takeover > 0 { // the other shards confirm writes meanwhile
+		t.takeovers[victim] = max(o.Takeover, t.cluster.ShardTakeover)
+	}
 }
 
 // silentFirst sorts the takedowns that silence their victim first, because a victim that still serves hides the takeover.
 func silentFirst(list []Takedown) []Takedown {
 	// A pause is best, because it leaves the others to their timeouts. A kill resets their connections.
 	rank := func(d Takedown) int {
-		if d.IsLong {
+		if !d.isPlain() {
 			return -2
 		}
 		return slices.Index([]fault.Kind{fault.PowerLoss, fault.Kill, fault.Pause}, d.kind())
@@ -100,18 +103,28 @@ func (t *Table) takedownsOf(victim int) []Takedown {
 
 // Cases returns all cases, once the probes have run. A budget may not afford all of them, so each part of a
 // situation changes early: the list goes through the takedowns of the first victim, with other choices each time.
-// The first victim gets as many runs as the other victims together.
+// The first victim gets as many runs as the other victims together. With shards, any server may lead one, so all get as many.
 func (t *Table) Cases() []Case {
 	var lists [][]Case
-	for _, victim := range t.victims() {
-		var ofVictim [][]Case
+	for rank, victim := range t.victims() {
+		var outages, operations [][]Case
 		for i, d := range t.takedownsOf(victim) {
-			ofVictim = append(ofVictim, t.casesOf(d, i))
+			switch {
+			case !d.IsOperation:
+				outages = append(outages, t.casesOf(d, i))
+			case rank == 0 || !d.hitsAll():
+				operations = append(operations, t.casesOf(d, i))
+			}
 		}
-		lists = append(lists, Interleave(ofVictim...))
+		lists = append(lists, Interleave(Interleave(outages, operations)...))
+	}
+	if t.hasShards() {
+		return Interleave(lists...)
 	}
 	return Interleave(lists[0], Interleave(lists[1:]...))
 }
+
+func (t *Table) hasShards() bool { return t.cluster.ShardTakeover > 0 }
 
 // casesOf returns the cases of one takedown. offset makes different takedowns begin with different choices.
 func (t *Table) casesOf(d Takedown, offset int) []Case {
@@ -157,9 +170,9 @@ func (t *Table) longCases(d Takedown, offset int) (cases []Case) {
 // Reorderings returns the cases that are worth repeating with other orders of goroutines. A server that resumes after
 // a takeover finds its timers, its requests and the news of its successor all at once. These cases aim their stalls at that moment.
 func (t *Table) Reorderings() (cases []Case) {
-	victim := t.victims()[0]
-	for _, d := range t.takedownsOf(victim) {
-		if d.kind() != fault.Pause || d.IsLong {
+	first := t.servers[t.victims()[0]]
+	for _, d := range t.takedowns {
+		if d.kind() != fault.Pause || d.IsLong || d.Victim != first && !t.hasShards() {
 			continue
 		}
 		for _, length := range t.lengths(d) {
@@ -184,11 +197,14 @@ type length struct {
 func (t *Table) lengths(d Takedown) (list []length) {
 	room := t.cluster.Quiet - t.moments[len(t.moments)-1].Return
 	takeover := t.takeoverOf(slices.Index(t.servers, d.Victim))
-	if takeover == 0 {
+	switch {
+	case d.kind() == fault.Upgrade: // the quiet phase would stop it halfway
+		list = append(list, length{UntilQuiet, fit(d, room)})
+	case takeover == 0:
 		for lasts := max(room/32, time.Millisecond); lasts <= room/2; lasts *= 2 {
 			list = append(list, length{Doubling, fit(d, lasts)})
 		}
-	} else {
+	default:
 		list = append(list, length{UntilTakeover, fit(d, min(takeover, room))})
 		list = append(list, length{UntilMovedOn, fit(d, min(max(2*takeover, room/2), room))})
 	}

@@ -22,14 +22,39 @@ var ways = []way{
 	{name: "power-loss", kind: fault.PowerLoss},
 	{name: "pause", kind: fault.Pause, eachProfile: true},
 	{name: "cut-clock-back", kind: fault.ClockStep, isBackward: true, during: "cut"}, // a lease then seems to last
+	{name: "disk-hang", kind: fault.StallDisk, isOnlyLong: true},
+	{name: "kill-several", kind: fault.Kill, isOnlyLong: true, hits: severalServers},
+
+	{name: "kill-all", kind: fault.Kill, isOperation: true, hits: allServers},
+	{name: "upgrade", kind: fault.Upgrade, isOperation: true, hits: eachServerInTurn, eachProfile: true},
+	{name: "new-address", kind: fault.NewAddress, isOperation: true},
+	{name: "wipe", kind: fault.WipeDisk, isOperation: true},
+	{name: "cut-wipe", kind: fault.WipeDisk, isOperation: true, isBrief: true, during: "cut"},   // the server starts alone
+	{name: "damage", kind: fault.Corrupt, isOperation: true, eachProfile: true, during: "kill"}, // the restart reads the files
+	{name: "cut-join", kind: fault.Join, isOperation: true, hits: aSpare, during: "cut"},
+	{name: "kill-join", kind: fault.Join, isOperation: true, hits: aSpare, during: "kill"},
 }
+
+// reach says whom the fault of a row hits.
+type reach int
+
+const (
+	theVictim        reach = iota
+	severalServers         // the victim and the servers after it, as many as the cluster must do without
+	eachServerInTurn       // beginning with the victim
+	allServers
+	aSpare
+)
 
 // way says how the search makes a fault from a rule. By default the fault has the rule's first profile, and its largest
 // amount, rate and count.
 type way struct {
 	name string
 	kind fault.Kind
+	hits reach
 
+	isOperation bool   // see [Takedown.IsOperation]
+	isBrief     bool   // the fault has the rule's shortest length
 	eachProfile bool   // each profile of the rule gets a takedown, which is named after it
 	isBackward  bool   // the fault has the rule's lowest amount, which must be negative
 	isOnlyLong  bool   // only a long outage makes a takedown of it
@@ -47,9 +72,17 @@ type Takedown struct {
 	// For and IsLong are those of the first fault's [fault.Allowance].
 	For    fault.Span
 	IsLong bool
+	// IsOperation says that it is more than the absence of the victim. So it measures no takeover, and follows no other fault.
+	IsOperation bool `json:",omitempty"`
 }
 
 func (t Takedown) kind() fault.Kind { return t.Faults[0].Kind }
+
+// isPlain reports whether it only takes the victim away, and fits into a run of the usual length.
+func (t Takedown) isPlain() bool { return !t.IsLong && !t.IsOperation }
+
+// hitsAll reports whether the victim makes no difference, apart from the moment.
+func (t Takedown) hitsAll() bool { return t.Faults[0].Target.Pick == fault.All }
 
 // takedownsIn returns what some rows make of what the rules allow, in the order of the rules and then of the servers.
 // Combined takedowns come last.
@@ -88,7 +121,14 @@ func (w way) takedowns(a fault.Allowance) (list []Takedown) {
 	for _, victim := range a.Victims {
 		for _, profile := range profiles {
 			if f, ok := w.fault(a, victim, profile); ok {
-				list = append(list, Takedown{Name: w.nameOf(a, profile), Victim: victim, Faults: []fault.Fault{f}, For: a.For, IsLong: a.IsLong})
+				list = append(list, Takedown{
+					Name:        w.nameOf(a, profile),
+					Victim:      victim,
+					Faults:      []fault.Fault{f},
+					For:         a.For,
+					IsLong:      a.IsLong,
+					IsOperation: w.isOperation,
+				})
 			}
 		}
 	}
@@ -119,15 +159,39 @@ func (w way) fault(a fault.Allowance, victim, profile string) (f fault.Fault, ok
 	case w.isBackward:
 		f.Amount = r.Amount.Min
 		return f, a.PicksOne && f.Amount < 0
+	case w.isBrief:
+		f.For = max(r.For.Min, min(f.For, time.Millisecond))
 	}
-	return f, a.PicksOne
+	f.Target, ok = w.hits.target(a, victim)
+	return f, ok
+}
+
+// target returns whom a fault hits. ok is false if the rule allows no such target.
+func (r reach) target(a fault.Allowance, victim string) (_ fault.Target, ok bool) {
+	picksAll := a.Rule.Target.Pick == fault.All && len(a.Rule.Picks) == 0
+	switch {
+	case r == severalServers:
+		return fault.Target{Nodes: beginningWith(victim, a.Victims)[:min(a.Several, len(a.Victims))]}, a.Several > 0
+	case r == eachServerInTurn && picksAll:
+		return fault.Target{Nodes: beginningWith(victim, a.Victims)}, true
+	case r == allServers:
+		return a.Rule.Target, picksAll
+	case r == aSpare:
+		return a.Rule.Target, true
+	}
+	return fault.Target{Nodes: []string{victim}}, a.PicksOne
+}
+
+// beginningWith returns the servers, rotated so that one of them comes first.
+func beginningWith(first string, servers []string) []string {
+	i := slices.Index(servers, first)
+	return slices.Concat(servers[i:], servers[:i])
 }
 
 // bridge returns a partition in which only the server before the victim reaches both sides. A fault of the kind
 // [fault.Bridge] would draw those sides.
 func bridge(servers []string, victim string, longest time.Duration) (_ fault.Fault, ok bool) {
-	i := slices.Index(servers, victim)
-	sides := slices.Concat(servers[i:], servers[:i])[:len(servers)-1]
+	sides := beginningWith(victim, servers)[:len(servers)-1]
 	half := len(sides) / 2
 	return fault.Fault{Kind: fault.Partition, Target: fault.Target{Nodes: sides[:half]}, Peers: sides[half:], For: longest}, half > 0
 }

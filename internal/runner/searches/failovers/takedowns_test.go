@@ -56,6 +56,8 @@ func TestTakedowns(t *testing.T) {
 		{"a kill for good", 3, fault.Rules{{Kind: fault.Kill, Every: sec, Target: servers}}, ""},
 		{"another target", 3, fault.Rules{{Kind: fault.Kill, Every: sec, For: fault.Span{Min: ms, Max: sec}, Target: fault.Target{Nodes: []string{"n2"}}}}, ""},
 		{"only majorities", 5, fault.Rules{{Kind: fault.Partition, Every: sec, For: fault.Span{Min: ms, Max: sec}, Target: servers, Picks: []fault.Pick{fault.Majority}}}, ""},
+		{"operations", 3, fault.Operations(), "kill-all up to 1s, long-disk-hang up to 3m0s"},
+		{"bad disks", 2, slices.Concat(fault.BadDisks(), fault.Default().Only(fault.Kill)), "kill"},
 		{"long outages", 3, fault.LongOutages().Only(fault.Pause), "long-pause up to 3m0s"},
 	}
 	for _, test := range tests {
@@ -92,6 +94,40 @@ func TestTakedownsStayWithinTheSameMinority(t *testing.T) {
 	rule := fault.Rule{Kind: fault.Kill, Every: sec, For: fault.Span{Min: ms, Max: sec}, Target: fault.Target{Group: "servers"}, Picks: []fault.Pick{fault.SameMinority}}
 	if list := takedownsIn(injectorWithServers(3).Allowances(fault.Rules{rule}), ways); len(list) != 1 {
 		t.Errorf("the rule allows %v, want a kill of one server", list)
+	}
+}
+
+func TestTakedownsOfOperations(t *testing.T) {
+	servers := fault.Target{Group: "servers"}
+	rules := slices.Concat(fault.Default().Only(fault.Kill, fault.Isolate), fault.Rules{
+		{Kind: fault.WipeDisk, Target: servers, For: fault.Span{Min: 20 * ms, Max: sec}},
+		{Kind: fault.Corrupt, Target: servers, Profiles: []string{"cut"}},
+		{Kind: fault.Upgrade, Target: fault.Target{Group: "servers", Pick: fault.All}, Profiles: []string{"v2"}},
+		{Kind: fault.Join, Target: fault.Target{Group: "spares"}},
+	}).Outlasting(time.Minute, fault.Minority)
+	in, nodes := injectorWithNodes(5)
+	in.SetRedundancy(fault.Redundancy{Tolerated: 2, MayLose: func(lost []*kernel.Node) bool { return !slices.Contains(lost, nodes[0]) }})
+	list := takedownsIn(in.Allowances(rules), ways)
+	for name, want := range map[string]string{
+		"wipe":              "wipe-disk [n5]",
+		"cut-wipe":          "isolate [n5], wipe-disk [n5]",
+		"damage-cut":        "kill [n5], corrupt [n5]",
+		"upgrade-v2":        "upgrade [n5 n1 n2 n3 n4]",
+		"kill-join":         "kill [n5], join spares[]",
+		"long-kill-several": "kill [n5 n1]",
+	} {
+		var got []string
+		if i := indexOf(list, name, "n5"); i >= 0 {
+			for _, f := range list[i].Faults {
+				got = append(got, fmt.Sprint(f.Kind, " ", f.Target.Group+fmt.Sprint(f.Target.Nodes)))
+			}
+		}
+		if strings.Join(got, ", ") != want {
+			t.Errorf("%s has the faults %q, want %q", name, got, want)
+		}
+	}
+	if indexOf(list, "wipe", "n1") >= 0 || indexOf(list, "damage-cut", "n1") >= 0 {
+		t.Error("n1 loses its data, which the cluster does not survive")
 	}
 }
 

@@ -29,14 +29,59 @@ func (s *Set) Progress(name string, within time.Duration, check func(since time.
 	}})
 }
 
-// WhileCalm is like [Set.Progress] for a check that keeps its own bound. It is called once in each period, with the time since
-// which faults have spared a majority.
-func (s *Set) WhileCalm(name string, period time.Duration, check func(calmSince time.Duration) error) {
+// Calm returns since when faults have spared a set of servers that suffices, all links among them, and their links to some
+// client. Spares count as servers. isCalm is false if there is no such set now.
+type Calm func(suffices func(servers []*kernel.Node) bool) (since time.Duration, isCalm bool)
+
+// OwnProgress is like [Set.Progress] for a check that keeps its own bound, and knows which servers it needs. The check is
+// called once in each period.
+func (s *Set) OwnProgress(name string, period time.Duration, check func() error) Calm {
+	p := &progress{name: name, within: period, isOwn: true, check: func(_, _ kernel.Time) error { return check() }}
 	if s.Reserve("Progress", name, true) {
-		s.addProgress(&progress{name: name, within: period, check: func(calmSince, _ kernel.Time) error {
-			return check(max(time.Duration(calmSince), s.phases.Ready))
-		}})
+		s.addProgress(p)
 	}
+	return func(suffices func([]*kernel.Node) bool) (time.Duration, bool) {
+		best := calm{disturbed: true}
+		for _, client := range p.distinctClients() {
+			for first := range p.servers {
+				best = best.or(p.gather(first, client, suffices))
+			}
+		}
+		return max(time.Duration(best.since), s.phases.Ready), !best.disturbed
+	}
+}
+
+// distinctClients returns the positions of the clients among the peers. It leaves out those whose links are like another's, as most are.
+func (p *progress) distinctClients() (clients []int) {
+	for client := p.servers; client < len(p.peers); client++ {
+		isAlike := func(other int) bool {
+			return !slices.ContainsFunc(p.links, func(links []calm) bool { return links[client] != links[other] })
+		}
+		if !slices.ContainsFunc(clients, isAlike) {
+			clients = append(clients, client)
+		}
+	}
+	return clients
+}
+
+// gather begins with one server, and adds the calmest of the others until they suffice.
+func (p *progress) gather(first, client int, suffices func([]*kernel.Node) bool) (all calm) {
+	var chosen []*kernel.Node
+	candidates := make([]calm, p.servers) // each with its links to the client and to the chosen servers
+	for i := range candidates {
+		candidates[i] = p.peers[i].and(p.links[i][client])
+	}
+	for next := first; !candidates[next].disturbed; next = slices.Index(candidates, slices.MinFunc(candidates, calm.compare)) {
+		all, chosen = all.and(candidates[next]), append(chosen, p.peers[next].node)
+		if suffices(chosen) {
+			return all
+		}
+		for i := range candidates {
+			candidates[i] = candidates[i].and(p.links[i][next])
+		}
+		candidates[next].disturbed = true // so it is not chosen again
+	}
+	return calm{disturbed: true}
 }
 
 func (s *Set) addProgress(p *progress) {
@@ -63,6 +108,7 @@ type progress struct {
 	within   time.Duration
 	check    func(calmSince, periodBegan kernel.Time) error
 	asked    kernel.Time // the last time
+	isOwn    bool        // it is from OwnProgress, so it is asked whatever is disturbed
 
 	peers   []*peer  // servers, then clients
 	servers int      // how many of them are servers
@@ -97,6 +143,14 @@ func (c *calm) note(disturbed bool, now kernel.Time) {
 // and returns since when both are undisturbed.
 func (c calm) and(other calm) calm {
 	return calm{c.disturbed || other.disturbed, max(c.since, other.since)}
+}
+
+// or returns the one that has been undisturbed for longer.
+func (c calm) or(other calm) calm {
+	if other.compare(c) < 0 {
+		return other
+	}
+	return c
 }
 
 // compare orders by time, with what is disturbed last.
@@ -138,13 +192,13 @@ func (p *progress) askIfDue() kernel.Time {
 
 // begin finds the servers and the clients.
 func (p *progress) begin() {
-	for _, group := range []string{machines.Servers, machines.Clients} {
-		for _, n := range p.machines.Group(group) {
-			p.peers = append(p.peers, &peer{node: n.Node})
-		}
-		if group == machines.Servers {
-			p.servers = len(p.peers)
-		}
+	servers := p.machines.Group(machines.Servers)
+	if p.isOwn {
+		servers = slices.Concat(servers, p.machines.Spares())
+	}
+	p.servers = len(servers)
+	for _, n := range slices.Concat(servers, p.machines.Group(machines.Clients)) {
+		p.peers = append(p.peers, &peer{node: n.Node})
 	}
 	p.links = make([][]calm, p.servers)
 	for i := range p.links {
@@ -184,6 +238,9 @@ func (p *progress) look() {
 			p.links[i][j].note(net.Disturbed(a, b) || net.Disturbed(b, a), now)
 		}
 	}
+	if p.isOwn {
+		return
+	}
 	p.enough = calm{disturbed: true}
 	for i := range p.servers {
 		if c := p.around(i); c.compare(p.enough) < 0 {
@@ -217,9 +274,7 @@ func (p *progress) around(server int) calm {
 		for _, i := range majority {
 			served = served.and(p.links[i][c])
 		}
-		if served.compare(best) < 0 {
-			best = served
-		}
+		best = best.or(served)
 	}
 	return best
 }

@@ -107,6 +107,14 @@ func Copy(from, to string) (Files, error) {
 	return files, nil
 }
 
+// Names returns what a volume calls the files.
+func (files Files) Names() (names []string) {
+	for _, f := range files {
+		names = append(names, f.name)
+	}
+	return names
+}
+
 // Write writes the files durably, at once in virtual time.
 func (files Files) Write(v *simdisk.Volume) error {
 	for _, f := range files {

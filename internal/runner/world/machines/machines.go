@@ -4,6 +4,7 @@ package machines
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
@@ -34,6 +35,9 @@ type Machine struct {
 	Port   *simnet.Port
 	Disk   *simdisk.Volume
 	Public any // the faultline.Node that users know it as
+
+	// Pool is the same for the replicas that one call of the setup has added. It may be empty for a single machine.
+	Pool string
 
 	IsKeptUp bool        // see Set.NeverRestart
 	IsVacant bool        // the current release has no program for it
@@ -115,6 +119,17 @@ func (s *Set) AddSpare(name string, kind Kind, program kernel.Factory) *Machine 
 	m := s.AddStopped(name, kind, program)
 	s.spares = append(s.spares, m)
 	return m
+}
+
+// MakeSpare turns a server into a spare.
+func (s *Set) MakeSpare(m *Machine) {
+	if slices.Contains(s.spares, m) {
+		return
+	}
+	m.CancelStart()
+	s.spares = append(s.spares, m)
+	s.leave(Servers, m)
+	s.Join(Spares, m)
 }
 
 // attach gives a node its network port and its disk.

@@ -22,6 +22,16 @@ func (s *Set) Join(group string, members ...*Machine) {
 	}
 }
 
+// leave takes a machine out of a group.
+func (s *Set) leave(group string, m *Machine) {
+	s.Injector.Ungroup(group, m.Node)
+	for i, g := range s.groups {
+		if g.Name == group {
+			s.groups[i].Nodes = slices.DeleteFunc(g.Nodes, func(name string) bool { return name == m.Name() })
+		}
+	}
+}
+
 // noteGroup keeps a member of a group for the report.
 func (s *Set) noteGroup(name, node string) {
 	i := slices.IndexFunc(s.groups, func(g artifact.Group) bool { return g.Name == name })

@@ -55,6 +55,7 @@ func (p *Plan) cluster() run.Cluster {
 		MayStall:     p.MayStall,
 
 		HasListedOperations: p.HasListedOperations,
+		ShardTakeover:       p.ShardTakeover,
 	}
 	switch {
 	case c.Quiet-c.Ready < time.Millisecond: // the shortest outage

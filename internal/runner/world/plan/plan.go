@@ -64,6 +64,12 @@ type Plan struct {
 	MayStall bool
 	// Outlast is how long some outages must last, so that a bound on progress can end. It may be 0.
 	Outlast time.Duration
+	// Several is how many servers one more of those outages takes. It may be empty.
+	Several fault.Pick
+	// ShardTakeover is [run.Cluster.ShardTakeover].
+	ShardTakeover time.Duration
+	// Extend returns further rules, once the setup has chosen its rules and its script. It may be nil.
+	Extend func() fault.Rules
 	// HasOwnLengths says that [Plan.SetOwnLengths] was called.
 	HasOwnLengths bool
 	// IsShortened says that the experiment has made the run shorter than the test's own runs.
@@ -150,8 +156,11 @@ func (p *Plan) AddScript(faults []fault.Fault) {
 // Arm plans the faults that follow the start-up phase. Everything it draws is fixed by the seed.
 func (p *Plan) Arm() error {
 	p.StartingUp = false
+	if p.Extend != nil {
+		p.rules = slices.Concat(p.rules, p.Extend())
+	}
 	if p.Outlast > 0 {
-		p.rules = p.rules.Outlasting(p.Outlast)
+		p.rules = p.rules.Outlasting(p.Outlast, p.Several)
 	}
 	p.rules = append(p.rules, p.services.Rules(p.rules)...)
 	for _, job := range p.programs.Jobs() {

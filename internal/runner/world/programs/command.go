@@ -25,6 +25,8 @@ type Command struct {
 	Forwards image.Forwards
 	Machines []*machines.Machine
 
+	ShardPrefix string // precedes the shard in a line that changes a role; may be empty
+
 	set      *Set
 	deployed map[*machines.Machine]Form // overrides Form for the machines that an upgrade has reached
 }
@@ -48,6 +50,7 @@ func (p *Set) HasSameCommands(other *Set) bool {
 func (c *Command) AddServer(name, pkg string) {
 	c.Package = pkg
 	m := c.set.machines.Add(name, machines.Command, c.program("Command", pkg, len(c.Machines), c.Args))
+	m.Pool = c.Name
 	c.set.AddServer(m)
 	c.set.machines.Join(machines.Servers, m)
 	c.Machines = append(c.Machines, m)
@@ -104,6 +107,7 @@ func (c *Command) Install(layer Layer) error {
 		if m.Disk == nil {
 			continue // a setup error, reported already
 		}
+		c.set.machines.Injector.KeepIntact(m.Node, layer.Files.Names()...)
 		if err := layer.Files.Write(m.Disk); err != nil {
 			return err
 		}

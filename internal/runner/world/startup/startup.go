@@ -81,6 +81,7 @@ func (s *Phase) Arm(isFirst bool) {
 	if isFirst {
 		s.traffic = watchTraffic(s.Machines.Net)
 	}
+	s.probes = slices.DeleteFunc(s.probes, func(p *nodeProbe) bool { return slices.Contains(s.Machines.Spares(), p.node) })
 	s.Machines.Add("readiness", machines.Probe, s.Programs.Main(s.probeUntilReady))
 	for _, m := range s.Machines.Group(machines.Clients) {
 		m.CancelStart()

@@ -37,7 +37,7 @@ func (s *supervisor) NodeChanged(n *kernel.Node, c kernel.Change) {
 // node does not come back.
 func heldDown(n *kernel.Node, injector *fault.Injector) bool {
 	hits := func(f fault.Fault) bool { return slices.Contains(f.Nodes, n.Name()) }
-	return slices.ContainsFunc(injector.Active(), func(f fault.Fault) bool {
+	return injector.IsRetired(n) || slices.ContainsFunc(injector.Active(), func(f fault.Fault) bool {
 		kind, _ := f.Kind.Info()
 		return hits(f) && kind.Area == fault.AreaProcess && f.Kind != fault.Pause && f.Kind != fault.SlowNode
 	}) || slices.ContainsFunc(injector.Faults(), func(f fault.Fault) bool {
@@ -49,7 +49,7 @@ func heldDown(n *kernel.Node, injector *fault.Injector) bool {
 // whether the program may start again. It may not if a fault has made the node leave since.
 func AfterExit(n *kernel.Node, injector *fault.Injector) (mayStart func() bool) {
 	before := departures(n, injector)
-	return func() bool { return departures(n, injector) == before }
+	return func() bool { return departures(n, injector) == before && !injector.IsRetired(n) }
 }
 
 // departures counts the faults so far that have made a node leave.

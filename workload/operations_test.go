@@ -1,0 +1,135 @@
+package workload_test
+
+import (
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/faultline"
+	"github.com/hmdsefi/faultline/workload"
+)
+
+// fleetTest is a test of a fleet. check names the check that must fail, and is empty for a correct fleet.
+type fleetTest struct {
+	name     string
+	fleet    blueprint
+	promises workload.Options
+	check    string
+}
+
+const (
+	progresses = "a connected majority makes progress"
+	recovers   = "the servers recover"
+	converges  = "the replicas converge"
+)
+
+func survives(m workload.Mishap) workload.Options { return workload.Options{Survives: m} }
+
+// operationTests are for callback nodes and for ordinary programs.
+var operationTests = []fleetTest{
+	{"hung disk", blueprint{}, survives(workload.HungDisk), ""},
+	{"hung disk stops writes", blueprint{waitsForHungLeader: true}, survives(workload.HungDisk), progresses},
+	{"hung disk may stop writes", blueprint{waitsForHungLeader: true}, workload.Options{}, ""},
+	{"full restart loses data", blueprint{dropsAtFullRestart: true}, workload.Options{}, "confirmed writes last"},
+	{"upgrade", blueprint{hasV2: true}, workload.Options{}, ""},
+	{"upgrade changes the format", blueprint{hasV2: true, changesFormat: true}, workload.Options{}, converges},
+	{"empty disk", blueprint{}, survives(workload.EmptyDisk), ""},
+	{"empty disk founds a cluster", blueprint{foundsAnew: true}, survives(workload.EmptyDisk), converges},
+	{"empty disk is refused", blueprint{onDamage: refuses}, survives(workload.EmptyDisk), recovers},
+	{"damage stops a server", blueprint{onDamage: panics}, survives(workload.DamagedFiles), ""},
+	{"damage is refused", blueprint{onDamage: refuses}, survives(workload.DamagedFiles), ""},
+	{"damage is dropped", blueprint{onDamage: startsAnew}, survives(workload.DamagedFiles), converges},
+	{"members", blueprint{spares: 2}, workload.Options{}, ""},
+	{"spare joins empty", blueprint{spares: 1, joinsEmpty: true}, workload.Options{}, converges},
+	{"removal never ends", blueprint{spares: 1, sticksWhenAway: true}, workload.Options{}, recovers},
+}
+
+// run searches the fleet. The faults are few, so that only the operation can break it.
+func (c fleetTest) run(t *testing.T, seeds int, add func(*faultline.World, blueprint) []workload.Workload) {
+	t.Helper()
+	if os.Getenv("THOROUGH") != "" {
+		seeds *= 10
+	}
+	c.promises.Takeover = 4 * time.Second // clients then wake up less often, so an outage of minutes is cheap
+	setup := func(w *faultline.World) {
+		workload.Add(w, c.promises, add(w, c.fleet)...)
+		w.Faults(slices.Concat(fault.Default().Only(fault.Kill, fault.Isolate, fault.Pause), fault.Operations()))
+	}
+	if c.check == "" {
+		faultline.Run(t, faultline.Options{Seeds: seeds}, setup)
+	} else {
+		faultline.ExpectFailure(t, faultline.Options{}, c.check, setup)
+	}
+}
+
+func TestOperations(t *testing.T) {
+	for _, c := range slices.Concat(operationTests, []fleetTest{
+		{"members of a fixed number", blueprint{spares: 1, keepsSize: true}, workload.Options{Level: workload.StaleReads}, ""},
+		{"members and damage", blueprint{spares: 2, onDamage: panics}, survives(workload.DamagedFiles), ""},
+		{"five servers and damage", blueprint{servers: 5, onDamage: panics}, survives(workload.DamagedFiles), ""},
+		{"shards and damage", blueprint{servers: 5, copies: 3, onDamage: panics}, survives(workload.DamagedFiles), ""},
+		{"removed servers count", blueprint{spares: 2, countsRemoved: true}, workload.Options{}, progresses},
+	}) {
+		t.Run(c.name, func(t *testing.T) { c.run(t, 30, addCallbackFleet) })
+	}
+}
+
+func TestProgressOfUnequalServers(t *testing.T) {
+	for _, c := range []fleetTest{
+		{"shards", blueprint{servers: 5, copies: 3}, workload.Options{}, ""},
+		{"one shard has no failover", blueprint{servers: 5, copies: 3, fixedLeader: true}, workload.Options{}, progresses},
+		{"shards without replicas", blueprint{copies: 1}, workload.Options{}, ""},
+		{"shards without replicas that forward", blueprint{copies: 1, forwards: true}, workload.Options{}, ""},
+		{"one fixed leader", blueprint{fixedLeader: true}, workload.Options{}, progresses},
+		{"coordinator", blueprint{servers: 5, needsCoordinator: true}, workload.Options{}, ""},
+		{"coordinator without failover", blueprint{needsCoordinator: true, fixedLeader: true}, workload.Options{}, progresses},
+		{"large quorum", blueprint{servers: 5, quorum: 4}, workload.Options{Quorum: 4}, ""},
+		{"quorum is no majority", blueprint{servers: 5, quorum: 4}, workload.Options{}, progresses},
+		{"small quorum", blueprint{quorum: 1}, workload.Options{Quorum: 1}, ""},
+		{"quorum is larger than promised", blueprint{}, workload.Options{Quorum: 1}, progresses},
+	} {
+		t.Run(c.name, func(t *testing.T) { c.run(t, 30, addCallbackFleet) })
+	}
+}
+
+// TestProgressNeedsEachPool takes two of six servers away, which leaves a majority of them all.
+func TestProgressNeedsEachPool(t *testing.T) {
+	for other, want := range map[string]string{"coordinator": "", "n2": "no write has succeeded"} {
+		wantVerdict(t, 3, want, func(w *faultline.World) {
+			b := blueprint{servers: 5, needsCoordinator: true, fixedLeader: other == "n2"}
+			workload.Add(w, workload.Options{Within: 3 * time.Second, Takeover: time.Second}, addCallbackFleet(w, b)...)
+			w.Faults(nil)
+			w.Script(fault.Fault{Kind: fault.Kill, At: time.Second, Target: fault.Target{Nodes: []string{"n1", other}}})
+		})
+	}
+}
+
+func TestMistakesInOperations(t *testing.T) {
+	never := func(workload.Call, string) error { return workload.Refused(os.ErrPermission) }
+	for want, c := range map[string]struct {
+		promises workload.Options
+		spares   int
+		members  *workload.Members
+	}{
+		"callback nodes have no addresses":  {promises: survives(workload.NewAddress)},
+		"Options.Survives is 64":            {promises: survives(64)},
+		"Options.Quorum is 4":               {promises: workload.Options{Quorum: 4}},
+		"would have no effect":              {promises: workload.Options{Survives: workload.HungDisk, Without: workload.Progress}},
+		"Members.Add has no server to add":  {members: &workload.Members{Add: never}},
+		"it is required for the spare s1":   {spares: 1, members: &workload.Members{Remove: never}},
+		"Members.Add fails at every server": {spares: 1, members: &workload.Members{Add: never}},
+	} {
+		t.Run(strings.Fields(want)[0], func(t *testing.T) {
+			wantSetupError(t, faultline.Options{}, func(w *faultline.World) {
+				workloads := addCallbackFleet(w, blueprint{spares: c.spares})[:1]
+				if c.members != nil {
+					workloads = append(workloads, *c.members)
+				}
+				workload.Add(w, c.promises, workloads...)
+			}, want)
+		})
+	}
+}
