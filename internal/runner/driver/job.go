@@ -32,6 +32,7 @@ type job struct {
 	recorded   []artifact.Setting  // options of the artifact that is replayed
 	resume     *postmortem.Resumed // shrinking goes on from an artifact
 	nearPin    bool                // its schedule is not that of its file, but one near it
+	faultsOnly bool                // see run.Config
 	how        string              // such a schedule differs from the pin
 	heading    *report.Heading     // nil unless its failure is a finding
 	cause      *finding.Cause      // of its failure, if that has a diagnosis; may be nil

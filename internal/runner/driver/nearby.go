@@ -1,9 +1,11 @@
 package driver
 
 import (
+	"fmt"
 	"iter"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
@@ -22,6 +24,8 @@ type neighbors struct {
 	similar  []job // run for as long as their budget lasts
 	shared   int   // further required runs have passed already, for another schedule
 	areExact bool  // see [pins.Neighbors]
+
+	testBudget time.Duration // see [run.System.Budget]
 }
 
 // neighborsOf lists the runs near a job's schedule. wantsSimilar adds schedules with
@@ -30,6 +34,19 @@ func (s *Sweep) neighborsOf(t *testing.T, j job, wantsSimilar bool) (n neighbors
 	t.Helper()
 	recorded := pins.Recorded{Schedule: j.replay, Expect: j.expect, IsPin: j.pinned}
 	recorded.Survey = func() *fault.Survey { return s.surveyFor(t, j, recorded.Phase()) }
+	recorded.Whole = pins.FullLength(j.replay, s.Options.Duration, s.Options.Quiet)
+	recorded.Try = func(near pins.Nearby) *run.Result {
+		if !s.CanRepeat() {
+			return new(run.Result)
+		}
+		config := s.recipe(j.near(near))
+		config.Silent = true
+		x := s.runner.execute(t, config)
+		if s.Summary.NearPins++; x.System != nil {
+			n.testBudget = x.System.Budget
+		}
+		return x
+	}
 	isListed := map[string]bool{}
 	known := s.kind.Near(recorded)
 	for _, nearby := range known.Runs {
@@ -41,8 +58,11 @@ func (s *Sweep) neighborsOf(t *testing.T, j job, wantsSimilar bool) (n neighbors
 		isListed[key] = true
 	}
 	n.shared, n.areExact = len(isListed)-len(n.required), known.AreExact
-	if wantsSimilar {
+	if wantsSimilar || known.IsFragile {
 		n.similar = j.allNear(pins.Similar(j.replay, s.Options.Duration, s.Options.Quiet))
+	}
+	for i, optional := range known.Optional { // two of them for each similar schedule
+		n.similar = slices.Insert(n.similar, min(i+i/2, len(n.similar)), j.near(optional))
 	}
 	return n
 }
@@ -75,6 +95,7 @@ func (j job) allNear(schedules iter.Seq2[*fault.Schedule, string]) (list []job) 
 // near returns the job of a run near the job's schedule.
 func (j job) near(n pins.Nearby) job {
 	j.replay, j.run, j.nearPin, j.how = n.Schedule, artifact.RunOf(n.Schedule), true, n.How
+	j.faultsOnly = n.FaultsOnly
 	if n.Experiment != nil {
 		j.replay, j.experiment, j.run = nil, n.Experiment, artifact.Run{Seed: n.Schedule.Seed, Experiment: n.Experiment.Name()}
 	}
@@ -86,7 +107,7 @@ func (j job) key() string {
 	if j.replay == nil {
 		return j.run.String()
 	}
-	return string(j.replay.Encode())
+	return fmt.Sprint(j.faultsOnly, string(j.replay.Encode()))
 }
 
 // isVoid reports whether the schedule of a run near a recorded schedule does not fit the test. Such a run is neither
@@ -104,7 +125,7 @@ func (a *attempt) isVoid() bool {
 func (s *Sweep) searchNear(t *testing.T, n neighbors, isWanted func(*attempt) bool) (found *attempt, tries int) {
 	t.Helper()
 	all := slices.Concat(n.required, n.similar)
-	l := s.loopOf(search.NearPin(len(all), len(n.required)+1, max(len(s.jobs.first), 1)), all)
+	l := s.loopOf(search.NearPin(len(all), len(n.required)+1, max(len(s.jobs.first), 1), n.testBudget), all)
 	found = l.find(t, func(_ *search.Run, a *attempt) bool {
 		if a.isVoid() {
 			return false

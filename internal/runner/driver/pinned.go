@@ -21,9 +21,8 @@ import (
 )
 
 // pinned reports a pin that passes: either the bug is fixed, or the code has changed so much that
-// the schedule no longer leads to the failure. If the pin has not drifted, the
-// bug counts as fixed. Otherwise similar schedules are tried, and the pin fails if one of them
-// does. A fault at a call site can apply at the wrong call, so the calls near it are always tried.
+// the schedule no longer leads to the failure. So the runs near it are tried, and the pin fails if one of them does.
+// Unless the kind of test says that its schedules are fragile, similar schedules are tried only if the pin has drifted.
 func (s *Sweep) pinned(t *testing.T, j job, r run.Config, x *run.Result) {
 	t.Helper()
 	moved := s.runner.driftOf(t, r, x)

@@ -29,7 +29,7 @@ func (s *Sweep) retryWithoutKnownFaults(t *testing.T, seed *attempt) *attempt {
 		}
 		a = &attempt{job: seed.job.retry(rest)}
 		a.recipe = s.recipe(a.job)
-		a.recipe.FaultsOnly, a.recipe.Silent = true, true // the seed decides the rest, also after the failure
+		a.recipe.Silent = true
 		a.recipe.Scripted = scripted
 		a.run = s.runner.execute(t, a.recipe)
 		s.Summary.Retries++
@@ -44,10 +44,10 @@ func (s *Sweep) retryWithoutKnownFaults(t *testing.T, seed *attempt) *attempt {
 	return nil
 }
 
-// retry returns the job that repeats a seed with some of its faults.
+// retry returns the job that repeats a seed with some of its faults. The seed decides the rest, also after the failure.
 func (j job) retry(faults *fault.Schedule) job {
 	faults.Choices = nil
-	j = j.near(pins.Nearby{Schedule: faults, How: "without the faults of another finding"})
+	j = j.near(pins.Nearby{Schedule: faults, FaultsOnly: true, How: "without the faults of another finding"})
 	j.name, j.isRetry = j.name+" with fewer faults", true
 	return j
 }

@@ -69,6 +69,7 @@ func (c *State) recipe(j job) run.Config {
 		Level:      level,
 		Display:    display,
 		Replay:     j.replay,
+		FaultsOnly: j.faultsOnly,
 		Experiment: j.experiment,
 		Contents:   c.Env.FullTrace,
 	}

@@ -16,6 +16,10 @@ type Recorded struct {
 	Expect   *fault.Expect // its failure
 	IsPin    bool          // the whole search follows it, whereas nothing follows a recheck or a replay
 
+	Whole *fault.Schedule // see [FullLength]
+
+	// Try makes a run.
+	Try func(Nearby) *run.Result
 	// Survey returns today's calls in the [Recorded.Phase], or nil. It makes a run.
 	Survey func() *fault.Survey
 }

@@ -20,12 +20,17 @@ import (
 type Nearby struct {
 	Schedule   *fault.Schedule
 	Experiment run.Experiment // names the run if the search makes it too; may be nil
+	FaultsOnly bool           // see [run.Config]
 	How        string         // says how the run differs from the pin
 }
 
 // Neighbors are the runs that a kind of test knows near a schedule.
 type Neighbors struct {
 	Runs []Nearby
+	// Optional runs are made for as long as their budget lasts.
+	Optional []Nearby
+	// IsFragile says that an edit can hide the failure although the whole schedule applies, so [Similar] is always needed.
+	IsFragile bool
 	// AreExact says that the runs have all other timings of the failure, so [Similar] would add nothing.
 	AreExact bool
 }
@@ -39,7 +44,7 @@ const maxPinSearch = 48
 // neighboring ones, or draw everything else from new seeds.
 func Similar(pin *fault.Schedule, duration, quiet time.Duration) iter.Seq2[*fault.Schedule, string] {
 	return func(yield func(*fault.Schedule, string) bool) {
-		whole := fullLength(pin, duration, quiet)
+		whole := FullLength(pin, duration, quiet)
 		if !yield(whole, "in a run of full length in which clients go on") {
 			return
 		}
@@ -101,9 +106,9 @@ func atNearbyCall(pin *fault.Schedule, nth int) *fault.Schedule {
 	return &s
 }
 
-// fullLength undoes what shrinking does to a whole run: its length, its load, and the missing
+// FullLength undoes what shrinking does to a whole run: its length, its load, and the missing
 // jitter.
-func fullLength(pin *fault.Schedule, duration, quiet time.Duration) *fault.Schedule {
+func FullLength(pin *fault.Schedule, duration, quiet time.Duration) *fault.Schedule {
 	s := *pin
 	s.Expect, s.Shrunk = nil, false
 	if duration+s.Ready > s.Duration {

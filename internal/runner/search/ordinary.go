@@ -131,8 +131,10 @@ func (t *Test) statementsOverlap() bool {
 }
 
 // NearPin returns the plan for the schedules near one of a test's pins. The first few schedules always run.
-// The test's budget has no effect on it, so a pin has one verdict.
-func NearPin(schedules, few, pins int) *Plan {
-	budget := nearPinsBudget / time.Duration(pins)
+// A test with a long default budget, such as that of a workload, has slow runs, so its pins get a share of that budget.
+// FAULTLINE_BUDGET has no effect, so a pin has one verdict.
+func NearPin(schedules, few, pins int, defaultBudget time.Duration) *Plan {
+	const share = 12
+	budget := max(nearPinsBudget, defaultBudget/share) / time.Duration(pins)
 	return newPlan(budget, []row{{strategy: &list{length: schedules}, share: percentOf(budget, 100), least: few}})
 }

@@ -33,7 +33,7 @@ func TestTestsShareTheBudgetOfTheirPackage(t *testing.T) {
 
 func TestPinsShareTheirWork(t *testing.T) {
 	for pins, want := range map[int]int{1: 30, 3: 10, 100: 2} {
-		if got := count(NearPin(48, 2, pins), nearPinsBudget/30); got != want {
+		if got := count(NearPin(48, 2, pins, 0), nearPinsBudget/30); got != want {
 			t.Errorf("one of %d pins gets %d runs, want %d", pins, got, want)
 		}
 	}

@@ -49,7 +49,7 @@ func (*Kind) Plan(settings search.Settings) *driver.Search {
 
 // Near implements [driver.Kind].
 func (*Kind) Near(r pins.Recorded) pins.Neighbors {
-	return pins.Neighbors{Runs: append(r.AtNearbyCalls(), r.AtTodaysCalls()...)}
+	return pins.Neighbors{Runs: append(r.AtNearbyCalls(), r.AtTodaysCalls()...), Optional: r.InSameSituation(), IsFragile: true}
 }
 
 // Diagnose implements [driver.Kind].
