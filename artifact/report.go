@@ -25,6 +25,7 @@ type Report struct {
 	Story     []string  `json:"story,omitempty"`       // Steps as lines of text
 	Steps     []Step    `json:"steps,omitempty"`       // what happened; a report may have only Story
 	Failure   *Failure  `json:"failure,omitzero"`      // why it failed; nil when it passed
+	Fates     []Fate    `json:"fates,omitempty"`       // how it has broken the promises of a workload, one for each cause
 	Shrunk    *Shrunk   `json:"shrunk,omitzero"`       // the smaller run with the same failure; nil if there is none
 	Replay    Replay    `json:"replay,omitzero"`       // how to see it again
 	TraceHash string    `json:"trace_hash"`            // SHA-256 of the trace in hexadecimal; empty without a trace

@@ -13,6 +13,13 @@ import (
 func (r *Report) Text() []byte {
 	p := &page{}
 	p.verdict(r)
+	for _, f := range r.Fates {
+		p.block(f.Headline, strings.Join(f.Lines(), "\n"))
+		if r.Failure != nil && f.Message != r.Failure.Message {
+			p.block("the checker says", f.Message)
+		}
+		p.gap()
+	}
 	p.stories(r)
 	p.replay(r)
 	if r.Why != nil {

@@ -17,9 +17,27 @@ type problems struct {
 	list  []string
 	total int
 	wrong error // a value that cannot be compared
+
+	blamed []*history.Operation // by the first problem
 }
 
+// violation is the error of a checker that has found problems.
+type violation struct {
+	text   string
+	blamed []*history.Operation
+}
+
+func (v *violation) Error() string { return v.text }
+
+// Blamed returns the operations that the first problem names.
+func (v *violation) Blamed() []*history.Operation { return v.blamed }
+
 func (p *problems) add(format string, args ...any) {
+	for _, arg := range args {
+		if op, ok := arg.(*history.Operation); ok && p.total == 0 {
+			p.blamed = append(p.blamed, op)
+		}
+	}
 	if p.total++; len(p.list) < mostProblems {
 		p.list = append(p.list, fmt.Sprintf(format, args...))
 	}
@@ -36,7 +54,7 @@ func (p *problems) err() error {
 	if more := p.total - len(p.list); more > 0 {
 		s += fmt.Sprintf("\nand %d more", more)
 	}
-	return fmt.Errorf("%s", s)
+	return &violation{s, p.blamed}
 }
 
 // key makes a value that == can be used on.

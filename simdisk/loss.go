@@ -5,6 +5,7 @@ import "github.com/hmdsefi/faultline/kernel"
 // Loss is a pending operation that a power loss has not kept whole.
 type Loss struct {
 	Path   string        // of the file at that time; for a rename, the new name
+	At     kernel.Time   // of the power loss
 	IsName bool          // it is an operation on a directory
 	IsTorn bool          // a part of it is left
 	Keep   kernel.Choice // keeps the operation in a replay, unless it depends on another loss
@@ -18,5 +19,5 @@ func (d *disk) noteLoss(id *identity, n uint64, path string, f fate) {
 		return
 	}
 	keep := kernel.Choice{Point: id.name(), N: n, Value: keptValue}
-	d.losses = append(d.losses, Loss{Path: path, IsName: id.space == nameSpace, IsTorn: f != lostFate, Keep: keep})
+	d.losses = append(d.losses, Loss{Path: path, At: d.sim.Now(), IsName: id.space == nameSpace, IsTorn: f != lostFate, Keep: keep})
 }

@@ -10,6 +10,7 @@ import (
 
 // StackGroup is the goroutines of a node that wait at the same place for the same reason.
 type StackGroup struct {
+	Node    string
 	Summary string // such as "2 goroutines of n1 wait at store.go:88 (chan receive, since 1.2s)"
 	Stack   string // as in a Go stack trace
 	Stuck   bool   // they have waited long in the program's own code, and not for a timer or a new connection
@@ -46,7 +47,7 @@ func (r *Runtime) Stacks() []StackGroup {
 			summary += ", in a deferred call after a panic at " + at
 		}
 		long := r.sim.Now().Sub(g.Since) >= min(time.Second, r.sim.Now().Sub(0)/4)
-		groups = append(groups, StackGroup{summary, g.Stack, g.rank() <= rankWaits && long && !r.mayAwaitSignal(g)})
+		groups = append(groups, StackGroup{g.Node.Name(), summary, g.Stack, g.rank() <= rankWaits && long && !r.mayAwaitSignal(g)})
 	}
 	return groups
 }

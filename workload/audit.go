@@ -16,10 +16,12 @@ type audit struct {
 	deadline time.Duration
 	undos    []operation // that have not succeeded yet
 	isDone   bool
-	verdict  verdict // so far
+	verdict  verdict   // so far
+	readings []reading // the latest final reads; nil unless the servers have settled, and the run fails
 
-	overdue      verdict       // the first verdict with the present harm that has come after times.within
-	overdueSince time.Duration // when it has come; 0 if there is none
+	overdue         verdict       // the first verdict with the present harm that has come after times.within
+	overdueSince    time.Duration // when it has come; 0 if there is none
+	overdueReadings []reading     // as readings, at that time
 
 	hasDiffered    bool          // the servers have returned different values, or have lacked a write
 	settledAt      time.Duration // when they have last been read
@@ -37,6 +39,7 @@ func (c *cluster) addAudit() {
 	})
 	c.parts.IsBusy, c.parts.Unsettled = a.isAtWork, func() error { return a.verdict.err }
 	c.parts.OverdueSince = a.whenOverdue
+	c.parts.Violations = a.violations
 	caughtUp := c.world.Reachable("a server has to catch up")
 	for _, name := range c.checks() {
 		c.parts.Checks.FinalAtAnyLength(name, func() error {
@@ -70,7 +73,7 @@ func (a *audit) note(found verdict) {
 	case found.err == nil:
 		a.overdue, a.overdueSince = verdict{}, 0
 	case isNew && a.now() >= a.quiet()+a.times.within:
-		a.overdue, a.overdueSince = found, a.now()
+		a.overdue, a.overdueSince, a.overdueReadings = found, a.now(), a.readings
 	}
 }
 
@@ -138,6 +141,9 @@ func (a *audit) settle() (found verdict) {
 		}
 		a.simulator(func() {
 			found = weakest(a.judge(s.readings(), unsettled))
+			if a.readings = nil; unsettled.err == nil && found.err != nil {
+				a.readings = s.readings()
+			}
 			a.note(found)
 		})
 		if unsettled.err == nil && found.ahead != decided { // a confirmed write may still show

@@ -20,7 +20,8 @@ type progress struct {
 	// shards has one entry for each piece, because one dead shard would hide behind the writes of the others.
 	shards []*shard
 
-	hasStalledOnHungDisk bool // and the test does not promise HungDisk
+	failure              error // of the check; may be nil
+	hasStalledOnHungDisk bool  // and the test does not promise HungDisk
 }
 
 // shard is what clients have seen of one piece.
@@ -33,7 +34,7 @@ type shard struct {
 	failures     int
 	failingSince time.Duration
 	failedAt     time.Duration // when the latest has begun
-	tries        []string      // of the latest
+	tries        []result      // of the latest
 }
 
 // checkProgress adds the check, and outages that are long enough for it.
@@ -81,6 +82,7 @@ func (p *progress) check() error {
 		p.hasStalledOnHungDisk = true
 		return nil
 	}
+	p.failure = err
 	return err
 }
 
@@ -125,11 +127,12 @@ func (p *progress) describeStall(since, now, bound time.Duration) error {
 		return nil
 	}
 	var tries []string
+	var writes []*history.Operation
 	lately, servers := (since+now)/2, p.called()
 	for _, node := range servers {
 		for _, r := range slices.Backward(p.records) {
 			if r.isWrite && r.Done() && r.Invoke.Time > lately && inputOf(r.Operation).Node == node {
-				tries = append(tries, r.String())
+				tries, writes = append(tries, r.String()), append(writes, r.Operation)
 				break
 			}
 		}
@@ -137,7 +140,7 @@ func (p *progress) describeStall(since, now, bound time.Duration) error {
 	if len(tries) < len(servers) {
 		return nil
 	}
-	return fmt.Errorf("no write has succeeded since %v\n%s", since.Round(time.Millisecond), strings.Join(tries, "\n"))
+	return blame(fmt.Errorf("no write has succeeded since %v\n%s", since.Round(time.Millisecond), strings.Join(tries, "\n")), writes...)
 }
 
 // stallBegan returns when clients have tried their first write since the last confirmed write. It returns the current time if
@@ -156,7 +159,12 @@ func (s *shard) describeStall(since, now, _ time.Duration) error {
 	if s.failedAt < (since+now)/2 {
 		return nil
 	}
-	return fmt.Errorf("no write of %v has succeeded since %v\n%s", s.piece, since.Round(time.Millisecond), strings.Join(s.tries, "\n"))
+	var tries []string
+	var writes []*history.Operation
+	for _, got := range s.tries {
+		tries, writes = append(tries, got.String()), append(writes, got.Operation)
+	}
+	return blame(fmt.Errorf("no write of %v has succeeded since %v\n%s", s.piece, since.Round(time.Millisecond), strings.Join(tries, "\n")), writes...)
 }
 
 // sufficesFor is like [cluster.suffices] for one piece. A piece that may have no replica needs each server that may own it.
@@ -238,7 +246,7 @@ func (p *progress) probe(me *caller, round int) {
 	if s == nil {
 		return
 	}
-	var tries []string
+	var tries []result
 	for i := range p.called() {
 		op := me.writeOf(s.piece, fmt.Sprint(me.id(round), "-", i+1))
 		if i == 0 && isFirst && op.readBack != nil && s.key != "" {
@@ -252,13 +260,13 @@ func (p *progress) probe(me *caller, round int) {
 		if got.err == nil {
 			return
 		}
-		tries, node = append(tries, got.String()), p.after(node)
+		tries, node = append(tries, got), p.after(node)
 	}
 	p.simulator(func() { s.noteFailure(began, tries) })
 }
 
 // noteFailure takes a probe that has failed at every server.
-func (s *shard) noteFailure(began time.Duration, tries []string) {
+func (s *shard) noteFailure(began time.Duration, tries []result) {
 	if s.confirmedAt > began { // another client has had more luck
 		return
 	}

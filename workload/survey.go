@@ -73,9 +73,9 @@ func (c *caller) retry(try func() bool) {
 // failure returns the error of a visit that has failed. The history already has the error of a call.
 func (v *visit) failure() error {
 	if v.last.err == nil {
-		return fmt.Errorf("%w: %v", v.err, v.last.Operation)
+		return blame(fmt.Errorf("%w: %v", v.err, v.last.Operation), v.last.Operation)
 	}
-	return errors.New(v.last.String())
+	return blame(errors.New(v.last.String()), v.last.Operation)
 }
 
 // survey reads each part at each server. It keeps what it has got, and asks again only for the rest.
@@ -208,10 +208,14 @@ func (r *row) silent(servers []string) []string {
 // compare returns an error if the servers that have shown the part differ.
 func (r *row) compare() error {
 	states := map[string]any{}
+	var reads []*history.Operation
 	for _, v := range r.served() {
-		states[v.node] = v.state
+		states[v.node], reads = v.state, append(reads, v.last.Operation)
 	}
-	return check.Convergence{States: func() map[string]any { return states }}.Check(nil)
+	if err := (check.Convergence{States: func() map[string]any { return states }}).Check(nil); err != nil {
+		return blame(err, reads...)
+	}
+	return nil
 }
 
 // isAstray reports whether the redirects from a server end at a server that fails, or never end.

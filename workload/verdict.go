@@ -69,11 +69,7 @@ func (c *cluster) judge(readings []reading, unsettled verdict) (all []verdict) {
 	}
 	for _, o := range c.objects {
 		h := hearing{cluster: c, ops: c.operationsOf(o), readings: readings}
-		found := h.checkReadable()
-		if found.err == nil {
-			found = o.judge(h)
-		}
-		if found.object = o; found.err != nil {
+		if found := h.judge(o); found.err != nil {
 			all = append(all, found)
 		}
 	}
@@ -97,11 +93,21 @@ type hearing struct {
 	readings []reading // nil unless the servers have settled
 }
 
+// judge returns the weakest promise that the operations of an object break.
+func (h hearing) judge(o object) verdict {
+	found := h.checkReadable()
+	if found.err == nil {
+		found = o.judge(h)
+	}
+	found.object = o
+	return found
+}
+
 // checkReadable demands that each success can be read.
 func (h hearing) checkReadable() verdict {
 	for _, op := range h.ops {
 		if response, is := op.Output.(unreadable); is {
-			return failure(checkWritten, "a success cannot be read", noLevel, fmt.Errorf("%v\n%w", op, response.why))
+			return failure(checkWritten, "a success cannot be read", noLevel, blame(fmt.Errorf("%v\n%w", op, response.why), op))
 		}
 	}
 	return verdict{}

@@ -29,6 +29,9 @@ func (t Trigger) String() string { return triggerNames[t] }
 // Cause says what must change to fix a failure of a scenario. Its first part that is set identifies it: its
 // root, the files that were not synced, the outage, or else the promise with its steps and fields.
 type Cause struct {
+	// Workload is set for a failure of a workload. It then identifies the cause alone.
+	Workload WorkloadCause
+
 	Trigger  Trigger
 	Root     string // a flaw that many races share, whatever they break, such as a shared transaction
 	Unsynced []File
@@ -75,7 +78,15 @@ type File struct {
 // Explains is [SameCause] for a scenario: it reports whether the fix of a cause also fixes another. It has a direction,
 // because a cause never explains a failure that has a milder trigger.
 // An accepted entry has no location, so the suspect code stands in for it.
-func (c Cause) Explains(other Cause) bool { return c.hasSymptomOf(other) || c.hasSuspectOf(other) }
+func (c Cause) Explains(other Cause) bool {
+	if c.IsOfWorkload() || other.IsOfWorkload() {
+		return c.Workload.Joins(other.Workload)
+	}
+	return c.hasSymptomOf(other) || c.hasSuspectOf(other)
+}
+
+// IsOfWorkload reports whether [Cause.Workload] is set.
+func (c Cause) IsOfWorkload() bool { return c.Workload.Fate != "" }
 
 // hasSuspectOf reports whether the same code is under suspicion for two failures of one kind.
 func (c Cause) hasSuspectOf(other Cause) bool {
@@ -272,6 +283,7 @@ func (c Cause) isVague() bool { return c.suspects() > 1 }
 // Compare orders causes as their findings are told: the mildest trigger first, and then the most exact cause.
 func (c Cause) Compare(other Cause) int {
 	return cmp.Or(
+		cmp.Compare(c.Workload.vagueness(), other.Workload.vagueness()),
 		cmp.Compare(c.Trigger, other.Trigger),
 		cmp.Compare(c.suspects(), other.suspects()),
 		cmp.Compare(len(c.otherJobs()), len(other.otherJobs())),

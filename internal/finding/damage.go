@@ -24,6 +24,9 @@ const (
 	BadShutdown   Damage = "shutdown"       // a process drops a request at SIGTERM, or does not exit
 	Panic         Damage = "panic"          // a program panics
 	RacyAccess    Damage = "data race"      // the race detector reports two accesses
+	StaleResponse Damage = "stale read"     // a read lacks a write that is not lost
+	Divergence    Damage = "divergence"     // replicas keep different states
+	Conflict      Damage = "conflict"       // writes have no common order, such as two grants of one lock
 	FailedCheck   Damage = "failed check"   // a check that the user has written fails
 )
 

@@ -95,6 +95,8 @@ func joinDirections[T any](groups [][]T, causeOf func(T) Cause) (joined [][]T) {
 // harm at the same location, or it has the same symptom and no other origin.
 func (c Cause) Joins(other Cause) bool {
 	switch {
+	case c.IsOfWorkload() || other.IsOfWorkload():
+		return c.Workload.Joins(other.Workload)
 	case c.hasLocationOf(other):
 		return true
 	case c.hasOtherOriginThan(other):

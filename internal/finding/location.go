@@ -46,6 +46,10 @@ const (
 	HandlesSignal   Role = "signal handler"
 	Panics          Role = "panic"
 	Exits           Role = "exit"
+	Responds        Role = "response"
+	Confirms        Role = "confirmation"
+	Removes         Role = "removal"
+	Resends         Role = "second send"
 	Accesses        Role = "access"
 )
 

@@ -65,3 +65,10 @@ func maskWords(words []string) []string {
 	}
 	return slices.CompactFunc(words, func(a, b string) bool { return a == Value && b == Value })
 }
+
+// Words keeps only the words of a text, and masks the values among them. Unlike [LogLine] it keeps the words within quotes
+// and brackets, where structured logs and the bodies of responses have their messages.
+func Words(text string) string {
+	isMark := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
+	return strings.Join(maskWords(strings.FieldsFunc(text, isMark)), " ")
+}

@@ -27,3 +27,17 @@ func Entry(class finding.Class, signature string) string {
 	}
 	return oldHang.ReplaceAllString(signature, "${1}"+finding.HangSite)
 }
+
+// FaultsOfEntry returns the kinds of fault that an entry names, if that entry is for a failure with some words. Older
+// versions wrote such entries for the failures of workloads too.
+func FaultsOfEntry(signature, words string) (kinds []string, ok bool) {
+	faults, ok := strings.CutPrefix(signature, words+" | needs ")
+	if !ok {
+		faults, ok = strings.CutPrefix(signature, words+" | after ")
+	}
+	for label := range strings.SplitSeq(faults, finding.AndFault) {
+		kind, _, _ := strings.Cut(label, " ")
+		kinds = append(kinds, kind)
+	}
+	return kinds, ok
+}

@@ -25,6 +25,9 @@ const OwnSimulation = "it starts a simulation of its own; run it with go test"
 // FindingAttr is the key of a test's attribute with the headline of one of its findings.
 const FindingAttr = "faultline.finding"
 
+// LateAttr is the key of a test's attribute that says that the test has missed its deadline. Its value is empty.
+const LateAttr = "faultline.late"
+
 // HasSimulatedItself reports whether a test has started a simulation of its own, and was allowed to run it.
 func (o *Outcome) HasSimulatedItself() bool { return o.NotSimulated == OwnSimulation && o.RanNatively }
 

@@ -185,3 +185,8 @@ func (l *Line) parseResult(report string, depth int) {
 		l.Kind, l.Test, l.Result, l.Depth = Result, test, result, depth
 	}
 }
+
+// HasTimedOut reports whether some output has the panic with which package testing ends a binary at its deadline.
+func HasTimedOut(output string) bool {
+	return strings.Contains("\n"+output, "\npanic: test timed out after ")
+}

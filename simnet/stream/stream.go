@@ -55,6 +55,7 @@ type Streams struct {
 	of    map[string]*Host
 
 	records records
+	tap     func(Transfer) // may be nil
 }
 
 // New returns the streams of a network. The error names a field of cfg that is

@@ -12,6 +12,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
 	"github.com/hmdsefi/faultline/internal/runner/report"
+	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -24,6 +25,7 @@ type Ledger struct {
 
 	entries  []*entry
 	newRuns  []finding.RunEntry // are to be added with the faults that they need
+	newFates []run.Fate         // are to be added with the causes of their workloads
 	examples []example          // are to be added with their causes
 }
 
@@ -40,7 +42,8 @@ type entry struct {
 	cause     *finding.Cause // nil for a finding.RunEntry; it learns the code of the failures that it covers
 	isMet     bool
 
-	isTooBroad bool // it is about a failure that has occurred, but says too little to cover it
+	standsFor  *finding.WorkloadCause // see [Ledger.coversByWords]; may be nil
+	isTooBroad bool                   // it is about a failure that has occurred, but says too little to cover it
 }
 
 // Read reads the entries of a test.
@@ -104,6 +107,7 @@ func (a *Ledger) TooBroad() string {
 // The other signatures quote their failures.
 func (a *Ledger) New() (signatures []string, headlines map[string]string) {
 	signatures, headlines = finding.RunEntries(a.chosen.runsAmong(a.newRuns), a.Met()), map[string]string{}
+	signatures = append(signatures, a.newWorkloadEntries(headlines)...)
 	var causes []finding.Cause
 	for _, e := range a.examples {
 		causes = append(causes, e.Cause)

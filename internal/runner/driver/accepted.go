@@ -32,6 +32,14 @@ func (c *State) chooseFindings() error {
 	return c.policy.Accepted.Choose(list, numbers)
 }
 
+// markIfLate tells faultline test that the deadline has ended the search, so that it never accepts that failure.
+func (s *Sweep) markIfLate() {
+	isOverdue := !s.deadline.IsZero() && time.Now().After(s.deadline)
+	if protocol.SweepsReport() && s.T.Failed() && (s.late || isOverdue) {
+		s.T.Attr(protocol.LateAttr, "")
+	}
+}
+
 // sift looks behind the accepted causes of a failed run, unless that has been done.
 func (s *Sweep) sift(t *testing.T, a *attempt, c run.Config) *accept.Verdict {
 	t.Helper()

@@ -74,12 +74,19 @@ func (f *findings) recall(a *attempt, glance *report.Diagnosis) *accept.Verdict 
 }
 
 // add counts some runs with a failure that is not accepted. isTold says that the caller reports it now.
-// It returns nil if the failure is no finding.
-func (f *findings) add(a *attempt, runs int, isTold bool) *sighting {
+// It returns the sighting of its first cause, or nil if the failure is no finding.
+func (f *findings) add(a *attempt, runs int, isTold bool) (first *sighting) {
 	glance := f.kind.Glance(a.run)
 	if glance == nil {
 		return nil
 	}
+	for _, cause := range glance.All() {
+		first = cmp.Or(first, f.addSighting(a, cause, runs, isTold))
+	}
+	return first
+}
+
+func (f *findings) addSighting(a *attempt, glance *report.Diagnosis, runs int, isTold bool) *sighting {
 	s := &sighting{job: a.job, recipe: a.recipe, failure: a.run.Failure, runs: runs, isTold: isTold}
 	s.Diagnosis, s.symptoms = *glance, a.job.symptoms(glance)
 	s.harshest, s.means = s.Cause.Trigger, f.meansOfFailure(a.run)
@@ -140,12 +147,15 @@ func (f *findings) toldBefore(a *attempt) *sighting {
 		}
 		return reports[0]
 	}
-	for _, known := range f.all {
-		if known.isTold && known.Cause.Joins(glance.Cause) {
-			return known
+	var first *sighting
+	for _, d := range glance.All() {
+		i := slices.IndexFunc(f.all, func(known *sighting) bool { return known.isTold && known.Cause.Joins(d.Cause) })
+		if i < 0 {
+			return nil
 		}
+		first = cmp.Or(first, f.all[i])
 	}
-	return nil
+	return first
 }
 
 // reportsToCompare returns the sightings that have the failure of a run, and know which faults they need. It returns
@@ -174,8 +184,13 @@ func (f *findings) noteReport(first, recorded *kernel.Failure, told Report) {
 		if known.failure != first {
 			continue
 		}
-		if known.text = told.Text; told.Diagnosis != nil {
-			known.Diagnosis, known.failure, f.hasNews = *told.Diagnosis, recorded, true
+		if known.text = told.Text; told.Diagnosis == nil {
+			continue
+		}
+		for _, d := range told.Diagnosis.All() {
+			if !d.Cause.IsOfWorkload() || d.Cause.Workload == known.Cause.Workload {
+				known.Diagnosis, known.failure, f.hasNews = *d, recorded, true
+			}
 		}
 	}
 }
@@ -184,6 +199,9 @@ func (f *findings) noteReport(first, recorded *kernel.Failure, told Report) {
 func (s *sighting) standsFor(other *sighting) bool {
 	if s.seed != nil || other.seed != nil || s.isPending != other.isPending {
 		return false
+	}
+	if s.Cause.IsOfWorkload() {
+		return s.Cause.Workload == other.Cause.Workload
 	}
 	return s.rank() <= other.rank() && failure.Same(s.failure, other.failure) && reflect.DeepEqual(s.Cause, other.Cause)
 }

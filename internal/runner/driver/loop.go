@@ -157,6 +157,7 @@ func (l *loop) runHere(t *testing.T, r *search.Run, a *attempt) {
 		a.job.run.Experiment, a.job.experiment, a.recipe.Experiment = made.Name(), made, made
 		a.job.name = seedJob(a.job.run).name
 	}
+	a.outcome.Work += l.runner.follow(t, a)
 }
 
 // diagnose finds the cause of a failure that is to be told after the search. If that is accepted, the plan learns of the run behind it.

@@ -105,6 +105,10 @@ func (f *findings) toRecheck(group []*sighting) recheck.Finding {
 		isListed[keys[0]], isListed[keys[1]] = true, true
 		listed.Means = append(listed.Means, s.means...)
 		message, _, _ := strings.Cut(s.failure.Message, "\n")
+		entry := failure.EntryText(f.Test.Name, s.failure)
+		if s.Cause.IsOfWorkload() {
+			entry = s.Cause.Workload.Signature(f.Test.Name)
+		}
 		hasDamage := func(r recheck.Run) bool { return r.Damage == string(s.Cause.Damage) }
 		for i, schedule := range schedules {
 			mayBeOtherBug := hasOwnFaults && i == 0
@@ -112,7 +116,7 @@ func (f *findings) toRecheck(group []*sighting) recheck.Finding {
 				Schedule: schedule.Encode(),
 				Damage:   string(s.Cause.Damage),
 				Message:  message,
-				Entry:    failure.EntryText(f.Test.Name, s.failure),
+				Entry:    entry,
 				IsRepeat: !mayBeOtherBug && slices.ContainsFunc(listed.Runs, hasDamage),
 			})
 		}

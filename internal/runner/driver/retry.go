@@ -33,7 +33,7 @@ func (s *Sweep) retryWithoutKnownFaults(t *testing.T, seed *attempt) *attempt {
 		a.recipe.Scripted = scripted
 		a.run = s.runner.execute(t, a.recipe)
 		s.Summary.Retries++
-		seed.outcome.Work += a.run.Work()
+		seed.outcome.Work += a.run.Work() + s.runner.follow(t, a)
 		switch {
 		case a.run.Failure == nil || a.run.SetupErr != nil:
 			return nil

@@ -126,6 +126,7 @@ func (s *Sweep) Run() (unavailable *run.SkipError) {
 	}
 	defer run.RelaxGC()()
 	defer func() { s.workers.close() }()
+	defer s.markIfLate()
 	s.start = time.Now()
 	if s.Env.Recheck != "" {
 		s.recheck()

@@ -20,6 +20,7 @@ func Record(rn Runner, r run.Config, x *run.Result) *run.Result {
 	nameBusiestLine(rn, r, x.Failure)
 	r = Recording(r)
 	r.Patience = x.Patience
+	r.Follow = x.Violations
 	switch {
 	case x.InFinalCheck, failure.IsDataRace(x.Failure):
 		r.Limit = x.Begun

@@ -56,7 +56,7 @@ const internalError = "an internal error, see below"
 
 // newSearch completes the configuration of a search for a smaller run.
 func (ex *Explainer) newSearch(c Case, x *run.Result, f *kernel.Failure, from shrinker.Config) *shrinker.Shrinker {
-	from.Run = c.Runner.ForShrinker(c.Config)
+	from.Run = keepingCauses(c.Runner.ForShrinker(c.Config), f, c.Causes)
 	from.Unrestricted, from.Budget, from.Deadline = ex.Unrestricted, ex.Budget, ex.Deadline
 	from.IsPatient = ex.IsPatient
 	return shrinker.New(from.For(x, f))

@@ -311,6 +311,9 @@ func (rep *Reporter) report(j Job, x *run.Result, f *kernel.Failure) *artifact.R
 	}
 	if x.System != nil {
 		fillReport(r, x)
+		for _, fate := range j.fatesOf(x) {
+			r.Fates = append(r.Fates, fate.Summary)
+		}
 	}
 	return r
 }

@@ -30,6 +30,18 @@ type Diagnosis struct {
 	HasNeededFaults func(*run.Result) bool
 	// Describe returns the words for a failure that has this cause.
 	Describe func(*kernel.Failure) Heading
+
+	// Others are the further causes of the same run.
+	Others []Diagnosis
+}
+
+// All returns the diagnosis and its others.
+func (d *Diagnosis) All() []*Diagnosis {
+	all := []*Diagnosis{d}
+	for i := range d.Others {
+		all = append(all, &d.Others[i])
+	}
+	return all
 }
 
 // Heading returns what a report says of a failure that has this cause.

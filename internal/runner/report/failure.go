@@ -37,17 +37,52 @@ func (rep *Reporter) FailureText(j Job, x *run.Result, f *kernel.Failure, a *Sav
 		told = small.Run
 	}
 	rep.keepEvidence(j, told, f, a)
+	isBrief := len(told.FatesWith(j.Causes)) > 0
+	if isBrief {
+		writeFates(&b, j, told, small)
+	} else {
+		writeStory(&b, j, x, f, a, small)
+	}
+	if note != "" {
+		fmt.Fprintf(&b, "\nnot shrunk: %s\n", strings.ReplaceAll(note, "\n", "\n  "))
+	}
+	b.WriteString("\n")
+	if isBrief { // a recording does not wait for a recovery, so its message lacks that wait
+		writeCheck(&b, j, f, f.Message != x.Failure.Message, small, a)
+	}
+	fmt.Fprintf(&b, "seed:     %s", j.Run.String())
+	if x.System != nil && len(x.System.Evidence.Descriptions) > 0 {
+		fmt.Fprintf(&b, " (%s)", strings.Join(x.System.Evidence.Descriptions, "; "))
+	}
+	b.WriteString("\n")
+	writeReplay(&b, j)
+	writeArtifact(&b, a, small)
+	if a.Dir != "" && isBrief {
+		fmt.Fprintf(&b, "          %s has the whole story\n", artifact.TextFile)
+	} else if a.Dir != "" && j.Heading == nil && !a.lacksViews { // a finding has a page
+		fmt.Fprintf(&b, "          open %s, or paste %s or %s into a pull request\n", artifact.PageFile, artifact.SpaceFile, artifact.CausesFile)
+	}
+	writeCommands(&b, j, x, f, a)
+	return b.String()
+}
+
+// writeStory says what has failed and when, and tells the story of the run.
+func writeStory(b *strings.Builder, j Job, x *run.Result, f *kernel.Failure, a *Saved, small *shrinker.Result) {
+	told := x
+	if small != nil {
+		told = small.Run
+	}
 	message, waits := failure.SplitWaits(f)
 	if small != nil && len(waits) > 0 { // the shrunk run has fewer goroutines
 		message, _, _ = strings.Cut(message, "\n")
 	}
 	message += overtimeText(j.Overtime, f)
 	if j.Heading != nil {
-		j.Heading.write(&b, message)
+		j.Heading.write(b, message)
 	} else {
-		writePlaces(&b, told)
+		writePlaces(b, told)
 		b.WriteString(textPrefix + failure.Headline(f) + "\n")
-		WriteIndented(&b, message)
+		WriteIndented(b, message)
 	}
 	if other := j.PinMismatch; other != "" {
 		b.WriteString("\n" + other + "\n")
@@ -58,43 +93,28 @@ func (rep *Reporter) FailureText(j Job, x *run.Result, f *kernel.Failure, a *Sav
 		if j.Heading != nil {
 			shorten = failure.BriefStack
 		}
-		WriteIndented(&b, shorten(failure.TrimInternalFrames(f.Stack)))
+		WriteIndented(b, shorten(failure.TrimInternalFrames(f.Stack)))
 	}
 	switch {
 	case j.Heading != nil && j.Heading.IsBrief:
 	case j.Heading != nil && small != nil && hadNothingToRemove(small):
 		b.WriteString("\nwhat happened:\n")
-		WriteIndented(&b, strings.Join(a.story, "\n"))
-		writeStuck(&b, small.Run, small.Run.Failure)
+		WriteIndented(b, strings.Join(a.story, "\n"))
+		writeStuck(b, small.Run, small.Run.Failure)
 	case small != nil:
-		writeShrunk(&b, f, small, a)
-		writeStuck(&b, small.Run, small.Run.Failure)
+		writeShrunk(b, f, small, a)
+		writeStuck(b, small.Run, small.Run.Failure)
 	case len(a.steps) > 1: // the last step is the failure
 		b.WriteString("\nwhat happened:\n")
-		WriteIndented(&b, strings.Join(a.story, "\n"))
+		WriteIndented(b, strings.Join(a.story, "\n"))
 		fallthrough
 	default:
-		writeStuck(&b, x, f)
+		writeStuck(b, x, f)
 	}
 	mayBeOfDate := needsNoFault(x, small) && !blamesGoroutines(f) && (j.Heading == nil || j.Heading.Trigger == finding.NoFault)
 	if mayBeOfDate && x.System.HasPrograms && x.System.Sim.Start().Equal(kernel.Time(0).UTC()) {
 		b.WriteString("\nnodes believe that it is the year 2000; if the program needs a later date, set Options.Start\n")
 	}
-	if note != "" {
-		fmt.Fprintf(&b, "\nnot shrunk: %s\n", strings.ReplaceAll(note, "\n", "\n  "))
-	}
-	fmt.Fprintf(&b, "\nseed:     %s", j.Run.String())
-	if x.System != nil && len(x.System.Evidence.Descriptions) > 0 {
-		fmt.Fprintf(&b, " (%s)", strings.Join(x.System.Evidence.Descriptions, "; "))
-	}
-	b.WriteString("\n")
-	writeReplay(&b, j)
-	writeArtifact(&b, a, small)
-	if a.Dir != "" && j.Heading == nil && !a.lacksViews { // a finding has a page
-		fmt.Fprintf(&b, "          open %s, or paste %s or %s into a pull request\n", artifact.PageFile, artifact.SpaceFile, artifact.CausesFile)
-	}
-	writeCommands(&b, j, x, f, a)
-	return b.String()
 }
 
 // DraftText is [Reporter.FailureText] for a recorded run that has no artifact yet. It is "" after a panic.
@@ -199,6 +219,8 @@ func pinFlags(j Job, f *kernel.Failure) (flags string) {
 	return flags
 }
 
+const stoppedByRealTime = "real time has ended shrinking, so another machine may print another story"
+
 // MaxShown is how many entries of a shrunk schedule a report lists.
 const MaxShown = 12
 
@@ -222,7 +244,7 @@ func writeShrunk(b *strings.Builder, f *kernel.Failure, small *shrinker.Result, 
 		b.WriteString("shrinking ran out of time, so the failure may need less; " + howToGoOn(small, a) + "\n")
 	}
 	if small.WasStopped {
-		b.WriteString("real time has ended shrinking, so another machine may print another story\n")
+		b.WriteString(stoppedByRealTime + "\n")
 	}
 	if len(small.Others) > 0 {
 		fmt.Fprintf(b, "other failures met while shrinking: %s\n", strings.Join(small.OtherChecks(), ", "))

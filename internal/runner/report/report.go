@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 
 	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/shrinker"
@@ -32,14 +33,15 @@ type Job struct {
 	Run           artifact.Run
 	Variant       string // distinguishes runs of the same seed
 	ReplayCommand string
-	PinMismatch   string            // how the failure differs from the pinned failure; empty if it does not
-	PinFile       string            // where to pin the failure; empty if it is pinned
-	ReplacesPin   bool              // PinFile is the pin that has led to the run
-	Passing       *shrinker.Passing // nearest run that passes, if the run is a shrunk run itself; may be nil
-	NoReplay      bool              // the recorded schedule does not reproduce the failure
-	Heading       *Heading          // nil unless the failure is a finding
-	Overtime      *run.Overtime     // of a check that has missed its deadline; may be nil
-	OmitsViews    bool              // the run is too long to draw it unasked
+	PinMismatch   string                  // how the failure differs from the pinned failure; empty if it does not
+	PinFile       string                  // where to pin the failure; empty if it is pinned
+	ReplacesPin   bool                    // PinFile is the pin that has led to the run
+	Passing       *shrinker.Passing       // nearest run that passes, if the run is a shrunk run itself; may be nil
+	NoReplay      bool                    // the recorded schedule does not reproduce the failure
+	Heading       *Heading                // nil unless the failure is a finding
+	Overtime      *run.Overtime           // of a check that has missed its deadline; may be nil
+	OmitsViews    bool                    // the run is too long to draw it unasked
+	Causes        []finding.WorkloadCause // of a workload's failure: its report tells them, and shrinking keeps them
 }
 
 // File returns the path of a file in the artifact of a seed.

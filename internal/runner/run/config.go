@@ -51,6 +51,7 @@ type Config struct {
 	StopClocks bool // during the stalls of a replay, so that no timer overtakes a goroutine
 	Activities bool // note what each fault interrupts, see fault.Injector.Interrupted
 
+	Follow       []Violation         // of an earlier run of this schedule; their values are followed
 	Alternatives *simgo.Alternatives // receives what a replay could have chosen; may be nil
 	ListsVisits  bool                // see simgo.Runtime.AllowVisits
 	Overtime     *Overtime           // lets the run go on after a deadline, and receives the result; may be nil

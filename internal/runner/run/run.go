@@ -37,6 +37,8 @@ type Result struct {
 	ErrorCallHint string          // ends the message if a call of t.Error has failed the run
 	References    References      // zero if the executor makes no reference runs
 	Scenario      Scenario        // zero for other tests
+	Violations    []Violation     // all that a workload has found wrong, beginning with the failure
+	Fates         []Fate          // of those violations; nil until a replay has followed their values
 
 	// These fields are set if the run has failed, and has a check that waits for the system to recover.
 	Patience     time.Duration // the least [Config.Patience] with which the run fails in the same way

@@ -41,6 +41,7 @@ func NewRunner(execute run.Executor, base run.Config, prepare func(seed uint64),
 		}
 		c.Contents, c.FaultsOnly, c.Reseed, c.Until = o.Contents, o.FaultsOnly, o.Reseed, o.Until
 		c.Patience = max(o.Patience, 0)
+		c.Follow = o.Follow
 		prepare(c.Seed)
 		return execute(c, deadline)
 	}

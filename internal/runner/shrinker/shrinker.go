@@ -34,12 +34,13 @@ type Runner func(s *fault.Schedule, o RunOptions) *run.Result
 
 // RunOptions say how a schedule is run. The zero value replays it and keeps only its hash.
 type RunOptions struct {
-	Full       bool          // keep all records, and the schedule
-	Contents   bool          // keep what is in messages
-	FaultsOnly bool          // take only the faults from the schedule; the seed decides the rest
-	Reseed     kernel.Redraw // from when on the run draws from another seed
-	Until      kernel.Time   // when the run ends, without its final checks; 0 means after its duration
-	Patience   time.Duration // see [run.Config.Patience]; 0 means that of the search, and a negative value has no limit
+	Full       bool            // keep all records, and the schedule
+	Contents   bool            // keep what is in messages
+	FaultsOnly bool            // take only the faults from the schedule; the seed decides the rest
+	Reseed     kernel.Redraw   // from when on the run draws from another seed
+	Until      kernel.Time     // when the run ends, without its final checks; 0 means after its duration
+	Patience   time.Duration   // see [run.Config.Patience]; 0 means that of the search, and a negative value has no limit
+	Follow     []run.Violation // see run.Config
 }
 
 // Config says what to shrink, and how.

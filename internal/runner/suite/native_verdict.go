@@ -8,6 +8,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/ordinary/classify"
+	"github.com/hmdsefi/faultline/internal/testoutput"
 	"github.com/hmdsefi/faultline/internal/testpattern"
 )
 
@@ -64,7 +65,7 @@ func (c *coordinator) judgeNatively(function *node, tests []*nativeTest) {
 func failuresOf(own, all []*nativeTest) (failed []classify.NativeFailure) {
 	for _, t := range own {
 		if t.Status == protocol.Failed {
-			failed = append(failed, classify.NativeFailure{Test: t.Name, Output: t.output})
+			failed = append(failed, classify.NativeFailure{Test: t.Name, Output: t.output, IsLate: t.isLate()})
 		}
 	}
 	explains := func(t *nativeTest) bool {
@@ -74,6 +75,12 @@ func failuresOf(own, all []*nativeTest) (failed []classify.NativeFailure) {
 		return nil
 	}
 	return failed
+}
+
+// isLate reports whether a test has missed its deadline. A search says so itself, and package testing ends any other test.
+func (t *nativeTest) isLate() bool {
+	isMark := func(a protocol.Attr) bool { return a.Key == protocol.LateAttr }
+	return slices.ContainsFunc(t.Attrs, isMark) || testoutput.HasTimedOut(t.output)
 }
 
 // takeNativeResult replaces the result of a node that is set aside. It leaves failures to the caller.

@@ -28,6 +28,9 @@ func (k *Kind) Glance(x *run.Result) *report.Diagnosis {
 		return nil
 	}
 	needs := needsOf(x, nil)
+	if len(x.Fates) > 0 {
+		return diagnosisOfFates(k.causesIn(x), needs.String())
+	}
 	d := needs.diagnosis(x.Failure)
 	if _, isAtSite := needs.site(); isAtSite {
 		d.Cause.Code, d.Schedule = []string{needs.String()}, report.ScheduleOf(x, x.Failure)
@@ -38,7 +41,10 @@ func (k *Kind) Glance(x *run.Result) *report.Diagnosis {
 }
 
 // Explain implements [driver.Kind]. Shrinking shows which faults a finding needs.
-func (*Kind) Explain(ex *postmortem.Explainer, c postmortem.Case, full *run.Result, f *kernel.Failure) driver.Report {
+func (k *Kind) Explain(ex *postmortem.Explainer, c postmortem.Case, full *run.Result, f *kernel.Failure) driver.Report {
+	if len(full.Fates) > 0 && failure.Same(full.Failure, f) {
+		return k.explainFates(ex, c, full, f)
+	}
 	isFinding := c.Heading != nil
 	c.Heading = nil // The report begins with the check, as it does in a replay.
 	e := ex.Examine(c, full, f)

@@ -2,6 +2,7 @@
 package system
 
 import (
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/runner/accept"
 	"github.com/hmdsefi/faultline/internal/runner/driver"
 	"github.com/hmdsefi/faultline/internal/runner/env"
@@ -19,6 +20,7 @@ type Kind struct {
 	HasOverview bool
 
 	accepted *accept.Ledger
+	told     []finding.WorkloadCause // by the reports so far
 }
 
 // Prepare implements [driver.Kind].
@@ -54,5 +56,8 @@ func (*Kind) Near(r pins.Recorded) pins.Neighbors {
 
 // Diagnose implements [driver.Kind].
 func (*Kind) Diagnose(try variant.Try, f *accept.Failed, ledger *accept.Ledger) accept.Cover {
+	if variant.Follow(try, f.Config, f.Result); len(f.Result.Fates) > 0 {
+		return accept.Cover{IsAccepted: len(ledger.Uncovered(f.Result)) == 0}
+	}
 	return ledger.CoverByFaults(try, f, true)
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/fate"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/unit"
 	"github.com/hmdsefi/faultline/internal/runner/world/connections"
@@ -37,6 +38,7 @@ type execution struct {
 
 	connections *connections.Watcher // nil unless the run looks for leaks
 	census      *census              // nil unless the recipe asks for it
+	follower    *fate.Follower       // likewise
 	next        run.Next             // event before which the run has stopped
 	goroutine   error                // a callback or proc has started one
 
@@ -191,6 +193,12 @@ func (e *execution) result() *Result {
 	// Checks and clients are made for the run's length, so they do not judge its overtime.
 	if e.connections == nil || !e.connections.BrokeInOvertime() {
 		x.Failure = e.Sim.Failure()
+	}
+	if x.Failure != nil && e.Violations != nil {
+		x.Violations = e.Violations(x.Failure)
+	}
+	if x.Failure != nil && e.follower != nil {
+		x.Fates = e.follower.Fates(x.System.Evidence.Exits)
 	}
 	shorten(x.Failure)
 	x.Begun, x.Next = e.Sim.Event(), e.next

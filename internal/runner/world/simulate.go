@@ -5,6 +5,7 @@ import (
 	"runtime/debug"
 
 	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/fate"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/world/connections"
 	"github.com/hmdsefi/faultline/internal/runner/world/machines"
@@ -65,6 +66,9 @@ func (e *execution) build() (ok bool) {
 	e.Machines.EndSetup()
 	e.Checks.EndSetup()
 	e.watchCalls()
+	if len(e.recipe.Follow) > 0 {
+		e.follower = fate.Follow(e.Machines, e.recipe.Follow)
+	}
 	if e.Startup.Exists() {
 		e.Startup.Arm(e.recipe.isFirstStart)
 	} else {

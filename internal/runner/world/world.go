@@ -87,6 +87,8 @@ type World struct {
 	// OverdueSince returns when that check came to its present verdict, after the time that most systems need to recover.
 	// It returns 0 without such a verdict. The final checks must fail with that verdict. It may be nil.
 	OverdueSince func() time.Duration
+	// Violations returns [run.Result.Violations] for the failure of the run. It may be nil.
+	Violations func(*kernel.Failure) []run.Violation
 	// Budget replaces the default budget of the test, unless it is 0.
 	Budget time.Duration
 	// Promises becomes [run.System.Promises].

@@ -20,6 +20,7 @@ import (
 type NativeFailure struct {
 	Test   string
 	Output string // what it has logged and printed
+	IsLate bool   // it has missed its deadline
 }
 
 // complaint matches a line of a failing test that may say why it fails: the first line of an entry in its log, or a panic.
@@ -36,6 +37,9 @@ func Native(failed []NativeFailure, excuses []finding.Excuse) (list []protocol.E
 		found.Signature = s.String()
 		if f.Message == finding.NoNativeError && strings.HasPrefix(f.Check, "Example") {
 			found.Headline = f.Check + " does not print what its Output comment says"
+		}
+		if slices.ContainsFunc(failed, func(t NativeFailure) bool { return t.IsLate }) {
+			found.Indistinct = "it has missed its deadline, so a part of it has not run; raise -timeout"
 		}
 		for _, e := range excuses {
 			hasClass := e.Class == finding.Native || e.Class == finding.Alone // that test may not have run here before

@@ -1,0 +1,120 @@
+package finding
+
+import (
+	"cmp"
+	"strings"
+)
+
+// Fate says what has become of the value that a failure of a workload is about. Accepted entries store its text.
+type Fate string
+
+// The fates of a write that a response lacks.
+const (
+	Unstored   Fate = "confirmed before any disk had it"
+	Unsynced   Fate = "confirmed before any disk had synced it"
+	Minority   Fate = "confirmed before a majority had it"
+	Removed    Fate = "the server has removed it from its disk"
+	Destroyed  Fate = "a crash has taken it from the disk"
+	Withheld   Fate = "the server has it, and responds without it"
+	Unreceived Fate = "it has not reached the server"
+	Returned   Fate = "an old value has come back"
+	Resent     Fate = "it was sent again after it was stored"
+	Outdated   Fate = "it responds with a value that should be gone" // the missed write has no value of its own
+	Unobserved Fate = "no value was followed"
+)
+
+// The fates of a system that does not serve. [WorkloadCause.Detail] says more.
+const (
+	Exiting   Fate = "the server exits"
+	Panicking Fate = "the server panics"
+	Refusing  Fate = "the server responds with an error"
+	Silent    Fate = "the server does not respond"
+)
+
+// isOfWrite reports whether the harm was done to the write. All later harms of its value follow from that.
+func (f Fate) isOfWrite() bool {
+	switch f {
+	case Unstored, Unsynced, Minority, Removed, Destroyed, Returned, Resent:
+		return true
+	default:
+		return false
+	}
+}
+
+// IsOfConfirmation reports whether the write was confirmed too early. Package net/http often sends a confirmation after the
+// handler has returned, so its line varies and does not identify such a cause.
+func (f Fate) IsOfConfirmation() bool { return f == Unstored || f == Unsynced || f == Minority }
+
+// WorkloadCause identifies a failure of a workload. It has neither the faults nor the check, because many of them lead to one bug.
+// Its accepted entry has this form:
+//
+//	TestStore | workload Keys | stale read | the server has it, and responds without it | in handleGet
+type WorkloadCause struct {
+	Workload string // such as "Keys"; empty if the whole system is harmed
+	Damage   Damage
+	Fate     Fate
+	Detail   string // the error of an outage, without values; may be empty
+	Function string // has the line that is to blame; may be empty
+
+	// No entry has these fields.
+	Place        string // that line, such as "main.go:85"
+	Response     string // the line of the wrong response; may be empty
+	AfterRestart bool   // the server has restarted since the write
+}
+
+const (
+	workloadField = separator + "workload "
+	allWorkloads  = "any"
+)
+
+// Signature returns the text of the cause's entry.
+func (c WorkloadCause) Signature(test string) string {
+	fields := []string{test + workloadField + cmp.Or(c.Workload, allWorkloads), string(c.Damage), string(c.Fate)}
+	if c.Detail != "" {
+		fields = append(fields, c.Detail)
+	}
+	if c.Function != "" {
+		fields = append(fields, "in "+c.Function)
+	}
+	return strings.Join(fields, separator)
+}
+
+// CoveringSignatures returns the entries that cover a failure with this cause.
+func (c WorkloadCause) CoveringSignatures(test string) []string {
+	signatures := []string{c.Signature(test)}
+	if c.mayBeLoss() {
+		c.Damage = LostWrite
+		signatures = append(signatures, c.Signature(test))
+	}
+	return signatures
+}
+
+// mayBeLoss reports whether a write may be lost, although a read only seems stale. That happens if another write replaces
+// the lost write before the final reads.
+func (c WorkloadCause) mayBeLoss() bool {
+	return c.Damage == StaleResponse && (c.Fate.isOfWrite() || c.AfterRestart)
+}
+
+// Joins reports whether another failure belongs to the finding of a cause. One line can harm several workloads, and one lost
+// write can show in several ways. It has a direction, because a delete that has no effect can have any cause.
+func (c WorkloadCause) Joins(other WorkloadCause) bool {
+	isOneLoss := c.Damage == LostWrite && other.mayBeLoss() || other.Damage == LostWrite && c.mayBeLoss()
+	hasOneHarm := c.Damage == other.Damage || c.Fate.isOfWrite() || isOneLoss
+	switch {
+	case other.Fate == Outdated && c.Fate != Unobserved:
+		return hasOneHarm && (shared(c.Response, other.Response) || c.Workload == other.Workload && c.Response == other.Response)
+	case c.Fate != other.Fate, c.Detail != other.Detail, !hasOneHarm:
+		return false
+	case c.Workload == other.Workload:
+		return c.Place == other.Place || c.Fate.IsOfConfirmation()
+	}
+	return c.Fate != Unobserved && shared(c.Place, other.Place)
+}
+
+// vagueness puts a cause after those that may explain it.
+func (c WorkloadCause) vagueness() int {
+	if c.Fate == Outdated {
+		return 1
+	}
+	return 0
+}

@@ -1,0 +1,34 @@
+package finding
+
+import "testing"
+
+func TestWhichFailuresOfWorkloadsJoin(t *testing.T) {
+	stale := WorkloadCause{Workload: "Keys", Damage: StaleResponse, Fate: Withheld, Place: "main.go:85", Response: "main.go:85"}
+	early := WorkloadCause{Workload: "Keys", Damage: LostWrite, Fate: Unstored, Place: "main.go:70"}
+	count := WorkloadCause{Workload: "Counter", Damage: LostWrite, Fate: Unobserved, Place: "main.go:85"}
+	for _, c := range []struct {
+		name   string
+		first  WorkloadCause
+		change func(*WorkloadCause)
+		joins  bool
+	}{
+		{"another workload at the same line", stale, func(c *WorkloadCause) { c.Workload = "Log" }, true},
+		{"another line", stale, func(c *WorkloadCause) { c.Place = "main.go:90" }, false},
+		{"another fate", stale, func(c *WorkloadCause) { c.Fate = Unreceived }, false},
+		{"a lasting harm", stale, func(c *WorkloadCause) { c.Damage = LostWrite }, false},
+		{"a missed delete at the same line", stale, func(c *WorkloadCause) { c.Fate = Outdated }, true},
+		{"another harm of an early confirmation", early, func(c *WorkloadCause) { c.Damage, c.Place = StaleResponse, "main.go:71" }, true},
+		{"an early confirmation elsewhere", early, func(c *WorkloadCause) { c.Workload, c.Place = "Log", "main.go:71" }, false},
+		{"another workload without values", count, func(c *WorkloadCause) { c.Workload = "Keys" }, false},
+		{"another error", WorkloadCause{Fate: Refusing, Detail: "draining"}, func(c *WorkloadCause) { c.Detail = "no identity" }, false},
+	} {
+		other := c.first
+		if c.change(&other); c.first.Joins(other) != c.joins {
+			t.Errorf("%s: Joins is %t", c.name, !c.joins)
+		}
+	}
+	vague := stale
+	if vague.Fate = Outdated; vague.Joins(stale) {
+		t.Error("a missed delete takes in a more precise cause, and so could join two findings")
+	}
+}

@@ -1,0 +1,214 @@
+// Package fate says why a run has broken a promise of a workload. Each value of a workload is unique, so its bytes show where
+// it is in an unmodified cluster. A [Follower] watches a replay of the failed run for the values of its violations, and then
+// judges what has become of them. A search pays nothing for this while its runs pass.
+package fate
+
+import (
+	"bytes"
+	"encoding/base64"
+	"slices"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/world/machines"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// Follower watches one run. It never changes that run.
+type Follower struct {
+	machines   *machines.Set
+	violations []run.Violation
+	isClient   map[string]bool
+
+	values   []*value
+	controls []*value // are searched only until a value has shown
+	changes  []change
+	moments  int // so far
+
+	wire  wire
+	disks disks
+}
+
+// moment is a point of the run.
+type moment struct {
+	time          kernel.Time
+	event, record uint64
+	order         int // tells apart the moments of one event
+}
+
+// change is a crash, a start, a pause or the end of a pause.
+type change struct {
+	moment
+	node string
+	kind kernel.Change
+}
+
+// value is a unique value that is followed.
+type value struct {
+	text         string
+	patterns     [][]byte
+	since, until uint64 // the events between which it is followed
+	sightings    []sighting
+	copies       map[string]*copies // by node
+}
+
+// sighting is an [artifact.Sighting].
+type sighting struct {
+	moment
+	kind             artifact.SightingKind
+	node, from, file string
+	code             *kernel.Code // may be nil
+}
+
+// Follow begins to watch a world whose setup has ended. violations come from an earlier run of the same schedule.
+func Follow(m *machines.Set, violations []run.Violation) *Follower {
+	f := &Follower{machines: m, violations: violations, isClient: map[string]bool{}}
+	for _, client := range m.Group(machines.Clients) {
+		f.isClient[client.Name()] = true
+	}
+	for _, v := range violations {
+		f.add(&v)
+	}
+	f.watchWire()
+	f.watchDisks()
+	for _, n := range m.Sim.Nodes() {
+		n.Watch(f)
+	}
+	return f
+}
+
+func (f *Follower) add(v *run.Violation) {
+	var end uint64
+	for _, c := range v.Calls() {
+		end = max(end, c.Return.Event)
+		if c.Done() {
+			f.wire.calls = append(f.wire.calls, c)
+		}
+	}
+	for _, write := range []*run.Call{v.Missed, v.Shown} {
+		if write == nil || write.Value == "" {
+			continue
+		}
+		if f.valueOf(write) == nil {
+			f.values = append(f.values, newValue(write.Value, write.Invoke.Event))
+		}
+		followed := f.valueOf(write)
+		followed.until = max(followed.until, end)
+	}
+	if f.controls == nil {
+		for _, text := range v.Controls {
+			f.controls = append(f.controls, newValue(text, 0))
+		}
+	}
+}
+
+func newValue(text string, since uint64) *value {
+	return &value{text: text, patterns: patternsOf(text), since: since, copies: map[string]*copies{}}
+}
+
+// valueOf returns the value that a call has written, or nil. The call may be nil.
+func (f *Follower) valueOf(write *run.Call) *value {
+	for _, v := range f.values {
+		if write != nil && v.text == write.Value {
+			return v
+		}
+	}
+	return nil
+}
+
+// patternsOf returns a text as it is, and in base64 as JSON writes bytes. The encoding depends on where the text begins in a
+// group of three bytes, and its ends depend on the neighbors.
+func patternsOf(text string) [][]byte {
+	patterns := [][]byte{[]byte(text)}
+	for shift := range 3 {
+		encoded := base64.RawStdEncoding.EncodeToString(append(make([]byte, shift), text...))
+		first, end := (shift*8+5)/6, (shift+len(text))*8/6
+		patterns = append(patterns, []byte(encoded[first:end]))
+	}
+	return patterns
+}
+
+func (v *value) isIn(data []byte) bool {
+	return slices.ContainsFunc(v.patterns, func(pattern []byte) bool { return bytes.Contains(data, pattern) })
+}
+
+// active calls do for each value that is followed at this point of the run.
+func (f *Follower) active(do func(*value)) {
+	event := f.machines.Sim.Event()
+	for _, v := range f.values {
+		if v.since <= event && event <= v.until {
+			do(v)
+		}
+	}
+}
+
+// hasControl reports whether some bytes show that values can be seen where they come from.
+func (f *Follower) hasControl(data []byte) bool {
+	return slices.ContainsFunc(f.controls, func(v *value) bool { return v.isIn(data) })
+}
+
+func (f *Follower) now() moment {
+	sim := f.machines.Sim
+	f.moments++
+	return moment{time: sim.Now(), event: sim.Event(), record: max(sim.RecordCount(), 1) - 1, order: f.moments}
+}
+
+func (f *Follower) note(v *value, s sighting) {
+	s.moment = f.now()
+	v.sightings = append(v.sightings, s)
+}
+
+// NodeChanged implements [kernel.Lifecycle].
+func (f *Follower) NodeChanged(n *kernel.Node, kind kernel.Change) {
+	if f.isClient[n.Name()] {
+		return
+	}
+	f.changes = append(f.changes, change{f.now(), n.Name(), kind})
+	if kind == kernel.PowerLost || kind == kernel.Started {
+		f.active(func(v *value) { f.search(v, n, artifact.ValueLost, nil) })
+	}
+}
+
+// trail returns the sightings for the artifact. Gossip sends a value again and again, so a later arrival over the same
+// link counts only if the disk takes it.
+func (v *value) trail() artifact.Trail {
+	type link struct{ from, to string }
+	trail, isKnown := artifact.Trail{Value: v.text}, map[link]bool{}
+	for i, s := range v.sightings {
+		if s.kind == artifact.ValueReceived {
+			if isKnown[link{s.from, s.node}] && !v.isStoredNext(i) {
+				continue
+			}
+			isKnown[link{s.from, s.node}] = true
+		}
+		trail.Sightings = append(trail.Sightings, artifact.Sighting{
+			Kind:   s.kind,
+			Time:   artifact.Duration(s.time),
+			Event:  s.event,
+			Record: s.record,
+			Node:   s.node,
+			From:   s.from,
+			File:   s.file,
+			Place:  placeOf(s.code),
+		})
+	}
+	return trail
+}
+
+// isStoredNext reports whether the next sighting at the node of some sighting is a write.
+func (v *value) isStoredNext(i int) bool {
+	for _, s := range v.sightings[i+1:] {
+		if s.node == v.sightings[i].node {
+			return s.kind == artifact.ValueWritten
+		}
+	}
+	return false
+}
+
+// placeOf returns the innermost line of some code, or "". The code may be nil.
+func placeOf(code *kernel.Code) string {
+	if code == nil || len(code.Stack) == 0 {
+		return ""
+	}
+	return code.Stack[0].String()
+}

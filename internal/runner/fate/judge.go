@@ -1,0 +1,317 @@
+package fate
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/history"
+	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/finding"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo"
+)
+
+// inquiry finds the fate of one violation.
+type inquiry struct {
+	*Follower
+	run.Fate
+
+	wrong     response // to the witness
+	confirmed response // to the missed write; zero if it has had none
+}
+
+// Fates returns what has become of each violation, after the run has ended. exits says how programs have ended by themselves.
+func (f *Follower) Fates(exits []simgo.Exit) (fates []run.Fate) {
+	for _, v := range f.violations {
+		fate := f.judge(v, exits)
+		// Of two replicas that differ, the one with the older write may have rightly preferred it. Then the other one lacks it.
+		if other, ok := mirrored(v); ok && fate.Cause.Fate == finding.Removed {
+			if second := f.judge(other, exits); second.Cause.Fate == finding.Unreceived {
+				fate = second
+			}
+		}
+		fates = append(fates, fate)
+	}
+	return fates
+}
+
+// mirrored returns a divergence as it looks from a replica that has the other value.
+func mirrored(v run.Violation) (_ run.Violation, ok bool) {
+	if v.Damage != finding.Divergence || v.Missed == nil || v.Shown == nil {
+		return v, false
+	}
+	other, ok := first(v.Others, func(c run.Call) bool { return outcomeOf(&c) != outcomeOf(v.Witness) })
+	v.Witness, v.Others, v.Missed, v.Shown = &other, []run.Call{*v.Witness}, v.Shown, v.Missed
+	return v, ok
+}
+
+func (f *Follower) judge(v run.Violation, exits []simgo.Exit) run.Fate {
+	q := inquiry{Follower: f, Fate: run.Fate{Violation: v}}
+	q.Cause = finding.WorkloadCause{Workload: v.Workload, Damage: v.Damage, Fate: finding.Unobserved}
+	q.Summary = artifact.Fate{Workload: v.Workload, Harm: v.Harm, Headline: v.Harm, Message: v.Message}
+	switch {
+	case v.Damage == finding.Outage:
+		q.judgeOutage(exits)
+	case v.Damage == finding.Panic:
+		q.judgePanic(f.machines.Sim.Failure())
+	case v.Witness != nil:
+		q.judgeResponse()
+	case v.Missed != nil:
+		q.tellConfirmation()
+		q.Suspects = nodesOf(v.Others)
+	}
+	return q.finish()
+}
+
+func (q *inquiry) finish() run.Fate {
+	s := &q.Summary
+	s.Cause = string(q.Cause.Fate)
+	if q.Title == "" {
+		q.Title = strings.TrimPrefix(q.Workload+": "+q.Harm, ": ")
+		if q.Cause.Fate != finding.Unobserved {
+			q.Title += ": " + s.Cause
+		}
+	}
+	slices.SortStableFunc(s.Steps, func(a, b artifact.FateStep) int { return cmp.Compare(a.Time, b.Time) })
+	for _, c := range q.Calls() {
+		s.Operations = append(s.Operations, c.ID)
+	}
+	for _, write := range []*run.Call{q.Missed, q.Shown} {
+		if v := q.valueOf(write); v != nil {
+			s.Values = append(s.Values, v.trail())
+		}
+	}
+	return q.Fate
+}
+
+// judgeResponse finds the fate behind a wrong response.
+func (q *inquiry) judgeResponse() {
+	w := q.Witness
+	var isSeen bool
+	if q.wrong, isSeen = q.wire.responseTo(w); !isSeen {
+		q.wrong.from, q.wrong.moment = w.Node, moment{time: kernel.Time(w.Return.Time), event: w.Return.Event, order: q.moments}
+	}
+	server := q.wrong.from
+	q.Summary.Headline = fmt.Sprintf("%s: %s responded to %s with %s at %v", q.Harm, server, w.Text, outcomeOf(w), rounded(q.wrong.time))
+	if place := placeOf(q.wrong.code); place != "" {
+		q.Summary.Headline += " (" + place + ")"
+	}
+	if q.Damage == finding.Divergence {
+		q.Suspects = []string{server}
+	}
+	if q.Missed != nil {
+		q.tellConfirmation()
+		q.tellRestart(server)
+		q.tellOverlap()
+	}
+	state := ""
+	switch missed, shown := q.valueOf(q.Missed), q.valueOf(q.Shown); {
+	case shown != nil && q.judgeShown(shown):
+	case missed != nil:
+		state = q.judgeMissed(missed)
+	case shown != nil && q.Damage != finding.Duplicate && q.Damage != finding.WrongResponse:
+		state = q.judgeOutdated(shown)
+	}
+	q.Cause.Response = placeOf(q.wrong.code)
+	q.blame(finding.Responds, q.wrong.code)
+	q.mention(finding.Confirms, q.confirmed.code)
+	q.tell(q.wrong.moment, q.wrong.code, "%s %sresponded to %s with %s%s", server, state, w.Text, outcomeOf(w), q.wrong.detour())
+	q.tellOthers()
+	q.noteBlindSpots()
+}
+
+// judgeMissed finds the fate of a value that the wrong response lacks. It returns what the server has had, such as
+// "had the value on its disk, and ".
+func (q *inquiry) judgeMissed(v *value) (state string) {
+	server, at := q.wrong.from, q.wrong.moment
+	stored, isStored := v.storedAt(server, at)
+	gone, isGone := v.latest(server, at, artifact.ValueRemoved, artifact.ValueLost)
+	received, isReceived := v.latest(server, at, artifact.ValueReceived)
+	fate, role, code := finding.Unobserved, finding.Responds, q.wrong.code
+	switch {
+	case isStored:
+		fate, state = finding.Withheld, "had the value in "+stored.file+", and "
+	case isGone:
+		fate, state = finding.Destroyed, "no longer had the value on its disk, and "
+		if q.tellRemoval(v, gone); gone.kind == artifact.ValueRemoved {
+			fate, role, code = finding.Removed, finding.Removes, gone.code
+		}
+	case isReceived && q.disks.showsValues:
+		fate, state = finding.Unreceived, fmt.Sprintf("had received the value at %v but not stored it, and ", rounded(received.time))
+	case isReceived:
+		fate, state = finding.Withheld, fmt.Sprintf("had received the value at %v, and ", rounded(received.time))
+	case q.wire.showsValues:
+		fate, state = finding.Unreceived, "had not received the value, and "
+	case q.disks.showsValues:
+		fate, state = finding.Unreceived, "had not stored the value, and "
+	}
+	if fate == finding.Unreceived {
+		q.tellSilence()
+	}
+	// A server that has the value and is only late says nothing against the confirmation.
+	isLate := q.Damage == finding.Divergence || q.Damage == finding.StaleResponse && fate == finding.Withheld
+	if early := q.earlyConfirmation(v); early != "" && !isLate {
+		fate, role, code = early, finding.Confirms, q.confirmed.code
+	}
+	q.Cause.Fate = fate
+	q.blame(role, code)
+	return state
+}
+
+// judgeOutdated follows the value that a delete or a release should have removed. It returns what the server has had.
+func (q *inquiry) judgeOutdated(v *value) (state string) {
+	q.Cause.Fate = finding.Outdated
+	isRemoval := func(s sighting) bool { return s.kind == artifact.ValueRemoved && s.order < q.wrong.order }
+	if gone, ok := first(v.sightings, isRemoval); ok {
+		q.tell(gone.moment, gone.code, "%s left the disk of %s", v.text, gone.node)
+	}
+	q.tellSilence()
+	if stored, ok := v.storedAt(q.wrong.from, q.wrong.moment); ok {
+		return "still had " + v.text + " in " + stored.file + ", and "
+	}
+	return ""
+}
+
+// earlyConfirmation returns the fate of a value that was confirmed with too few copies, or "".
+func (q *inquiry) earlyConfirmation(v *value) finding.Fate {
+	if q.confirmed.from == "" {
+		return ""
+	}
+	switch n := q.count(v, q.confirmed.moment); {
+	case q.disks.showsValues && n.written == 0:
+		return finding.Unstored
+	case q.disks.showsValues && n.synced == 0:
+		return finding.Unsynced
+	case q.disks.showsValues && n.written <= len(q.Servers)/2, q.wire.showsValues && n.received <= len(q.Servers)/2:
+		return finding.Minority
+	}
+	return ""
+}
+
+// judgeShown reports whether the old or repeated value of the wrong response has taken effect again.
+func (q *inquiry) judgeShown(v *value) bool {
+	since := q.Shown.Invoke.Event
+	if q.Missed != nil {
+		since = q.Missed.Invoke.Event
+	}
+	if q.valueOf(q.Missed) == nil {
+		q.tellWrite(q.Shown, v)
+	}
+	if gone, back, ok := v.comeback(since, q.wrong.moment); ok && q.Missed != nil {
+		q.Cause.Fate = finding.Returned
+		q.tell(gone.moment, gone.code, "%s left the disk of %s", v.text, gone.node)
+		q.tell(back.moment, back.code, "%s received %s from %s, and stored it again", back.node, v.text, back.from)
+		q.blame(finding.Resends, back.code)
+		return true
+	}
+	again, ok := q.repetition(v, since)
+	if ok {
+		q.Cause.Fate = finding.Resent
+		q.tell(again.moment, again.code, "%s sent %s once more, to %s, which had it already", again.from, v.text, again.node)
+		q.blame(finding.Resends, again.code)
+	}
+	return ok
+}
+
+// comeback returns when a value has left a disk after some event, and the arrival that has brought it back.
+func (v *value) comeback(since uint64, before moment) (gone, back sighting, ok bool) {
+	for i, s := range v.sightings {
+		if s.kind != artifact.ValueReceived || s.order > before.order || !v.isStoredNext(i) {
+			continue
+		}
+		if gone, ok = v.latest(s.node, s.moment, artifact.ValueRemoved); ok && gone.event > since {
+			return gone, s, true
+		}
+	}
+	return sighting{}, sighting{}, false
+}
+
+// repetition returns when the server that a client has called has passed the write on for a second time, after some event.
+// A server that stores a write before it sends it is replicating it, which may be repeated freely.
+func (q *inquiry) repetition(v *value, since uint64) (again sighting, ok bool) {
+	isPassedOn := func(s sighting) bool {
+		return s.kind == artifact.ValueReceived && s.from == q.Shown.Node && isUsers(s.code)
+	}
+	once, ok := first(v.sightings, isPassedOn)
+	if _, isReplicated := v.storedAt(q.Shown.Node, once.moment); !ok || isReplicated {
+		return sighting{}, false
+	}
+	return first(v.sightings, func(s sighting) bool {
+		if !isPassedOn(s) || s.event < since || s.order > q.wrong.order || s.code.Stack[0] != once.code.Stack[0] {
+			return false
+		}
+		_, hadIt := v.latest(s.node, s.moment, artifact.ValueReceived)
+		return hadIt
+	})
+}
+
+// latest returns the last sighting of some kinds at a node before a moment.
+func (v *value) latest(node string, before moment, kinds ...artifact.SightingKind) (_ sighting, ok bool) {
+	return last(v.sightings, func(s sighting) bool {
+		return s.node == node && s.order < before.order && slices.Contains(kinds, s.kind)
+	})
+}
+
+// storedAt returns the last sighting of a value on a node's disk, if the disk has the value at some moment.
+func (v *value) storedAt(node string, at moment) (_ sighting, ok bool) {
+	s, _ := v.latest(node, at, artifact.ValueWritten, artifact.ValueSynced, artifact.ValueRemoved, artifact.ValueLost)
+	return s, s.kind == artifact.ValueWritten || s.kind == artifact.ValueSynced
+}
+
+// census counts the servers that have a value.
+type census struct{ received, written, synced int }
+
+func (q *inquiry) count(v *value, at moment) (n census) {
+	for _, server := range q.Servers {
+		stored, isStored := v.storedAt(server, at)
+		if _, isReceived := v.latest(server, at, artifact.ValueReceived); isReceived || isStored {
+			n.received++
+		}
+		if isStored {
+			n.written++
+		}
+		if stored.kind == artifact.ValueSynced {
+			n.synced++
+		}
+	}
+	return n
+}
+
+// blame makes a line the first line of the location, and a part of the cause. Later calls only mention their lines.
+func (q *inquiry) blame(role finding.Role, code *kernel.Code) {
+	if q.Location.At.Place == "" && placeOf(code) != "" {
+		q.Location.At = lineOf(role, code.Stack[0])
+		if q.Cause.Place = placeOf(code); !q.Cause.Fate.IsOfConfirmation() {
+			q.Cause.Function = code.Stack[0].Function
+		}
+	}
+	q.mention(role, code)
+}
+
+// mention adds a line to the location, unless it has that line.
+func (q *inquiry) mention(role finding.Role, code *kernel.Code) {
+	isKnown := func(l finding.Line) bool { return l.Place == placeOf(code) }
+	if placeOf(code) != "" && !slices.ContainsFunc(q.Location.Lines(), isKnown) {
+		q.Location.Via = append(q.Location.Via, lineOf(role, code.Stack[0]))
+	}
+}
+
+func lineOf(role finding.Role, f kernel.Frame) finding.Line {
+	return finding.Line{Place: f.String(), Role: role, File: f.File, Number: f.Line, Function: f.Function}
+}
+
+// outcomeOf says how a call has ended, such as "nothing" or "the error EOF".
+func outcomeOf(c *run.Call) string {
+	const longest = 60
+	if c.Status != history.OK {
+		return "the error " + human.Shorten(c.Reason, 2*longest)
+	}
+	return cmp.Or(human.Shorten(history.Text(c.Output), longest), "a success")
+}
+
+func rounded(t kernel.Time) time.Duration { return t.Sub(0).Round(time.Millisecond) }

@@ -1,0 +1,126 @@
+package fate
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/history"
+	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// This file has the steps of a summary. Each states only what was observed.
+
+// tell adds a step. code may be nil.
+func (q *inquiry) tell(at moment, code *kernel.Code, format string, args ...any) {
+	step := artifact.FateStep{Time: artifact.Duration(at.time), Record: at.record, Text: fmt.Sprintf(format, args...), Place: placeOf(code)}
+	q.Summary.Steps = append(q.Summary.Steps, step)
+}
+
+// detour names the server that has passed a response on, if there is one.
+func (r response) detour() string {
+	if r.via == "" {
+		return ""
+	}
+	return ", by way of " + r.via
+}
+
+func (q *inquiry) tellConfirmation() { q.confirmed = q.tellWrite(q.Missed, q.valueOf(q.Missed)) }
+
+// tellWrite tells how a write has ended, and returns its confirmation if it has one. v may be nil.
+func (q *inquiry) tellWrite(write *run.Call, v *value) response {
+	r, ok := q.wire.responseTo(write)
+	if !ok || write.Status != history.OK {
+		began := moment{time: kernel.Time(write.Invoke.Time)}
+		q.tell(began, nil, "%s sent %s to %s, and got %s", write.Process, write.Text, write.Node, outcomeOf(write))
+		return response{}
+	}
+	q.tell(r.moment, r.code, "%s confirmed %s%s%s", r.from, write.Text, r.detour(), q.describeCopies(v, r.moment))
+	return r
+}
+
+// describeCopies is like ", when it was synced on 2 of 3 disks". v may be nil.
+func (q *inquiry) describeCopies(v *value, at moment) string {
+	if v == nil {
+		return ""
+	}
+	n, all := q.count(v, at), len(q.Servers)
+	switch {
+	case !q.disks.showsValues && q.wire.showsValues:
+		return fmt.Sprintf(", when %d of %s had received it", n.received, human.Plural(all, "server"))
+	case !q.disks.showsValues:
+		return ""
+	case n.written == 0:
+		return ", when it was on no disk"
+	case n.synced < n.written:
+		return fmt.Sprintf(", when it was written to %d of %s and synced on %d", n.written, human.Plural(all, "disk"), n.synced)
+	}
+	return fmt.Sprintf(", when it was synced on %d of %s", n.synced, human.Plural(all, "disk"))
+}
+
+func (q *inquiry) tellRemoval(v *value, gone sighting) {
+	left := "other disks still had it"
+	if after := (moment{order: gone.order + 1}); q.count(v, after).written == 0 {
+		left = "that was the last copy"
+	}
+	if gone.kind == artifact.ValueLost {
+		q.tell(gone.moment, nil, "%s lost the value from %s in a crash; %s", gone.node, gone.file, left)
+	} else {
+		q.tell(gone.moment, gone.code, "%s removed the value from %s; %s", gone.node, gone.file, left)
+	}
+}
+
+// tellRestart tells when a server has last started or resumed, if that was between the missed write and the wrong response.
+func (q *inquiry) tellRestart(server string) {
+	between := slices.DeleteFunc(slices.Clone(q.changes), func(c change) bool {
+		return c.node != server || c.event < q.Missed.Invoke.Event || c.order > q.wrong.order
+	})
+	if c, ok := last(between, func(c change) bool { return c.kind == kernel.Started }); ok {
+		q.Cause.AfterRestart = true
+		q.tell(c.moment, nil, "%s started again", server)
+	}
+	if c, ok := last(between, func(c change) bool { return c.kind == kernel.Resumed }); ok {
+		q.tell(c.moment, nil, "%s resumed", server)
+	}
+}
+
+// tellSilence tells when the server has last heard from another server, if that was before the missed write.
+func (q *inquiry) tellSilence() {
+	if heard := q.wrong.heard; heard > 0 && heard < q.confirmed.time {
+		q.tell(moment{time: heard}, nil, "%s heard from another server for the last time before its response", q.wrong.from)
+	}
+}
+
+// tellOthers tells the responses to the further calls that the checker names.
+func (q *inquiry) tellOthers() {
+	const most = 2
+	for _, c := range q.Others[:min(len(q.Others), most)] {
+		if r, ok := q.wire.responseTo(&c); ok {
+			q.tell(r.moment, r.code, "%s responded to %s with %s%s", r.from, c.Text, outcomeOf(&c), r.detour())
+		}
+	}
+}
+
+// noteBlindSpots says where values cannot be seen.
+func (q *inquiry) noteBlindSpots() {
+	note := func(text string) { q.Summary.Notes = append(q.Summary.Notes, text) }
+	if q.valueOf(q.Missed) == nil && q.valueOf(q.Shown) == nil {
+		note("these operations have no unique value that could be followed through messages and disks")
+		return
+	}
+	if !q.wire.showsValues && len(q.Servers) > 1 {
+		note("no value shows in the messages between the servers; TLS, compression or another encoding would hide it there")
+	}
+	if !q.disks.showsValues {
+		note("no value shows on the disks; the servers store none, or encryption, compression or another encoding hides it")
+	}
+}
+
+// tellOverlap tells when the witness was sent, if that was before the missed write was confirmed.
+func (q *inquiry) tellOverlap() {
+	if w := q.Witness; w.Invoke.Event < q.confirmed.event {
+		q.tell(moment{time: kernel.Time(w.Invoke.Time)}, nil, "%s sent %s to %s, while %s was not confirmed yet", w.Process, w.Text, w.Node, q.Missed.Text)
+	}
+}

@@ -1,0 +1,230 @@
+package fate
+
+import (
+	"bytes"
+	"reflect"
+	"runtime"
+	"slices"
+	"strings"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
+	"github.com/hmdsefi/faultline/simgo"
+	"github.com/hmdsefi/faultline/simnet"
+	"github.com/hmdsefi/faultline/simnet/stream"
+)
+
+// wire is what a [Follower] knows of the network.
+type wire struct {
+	calls []run.Call // whose responses are wanted
+	sends []send     // of servers, during those calls
+
+	tails   map[channel][]byte // the last bytes that were read, because a value can be split between two reads
+	senders map[channel]*kernel.Code
+	heard   map[string]kernel.Time // when each server has last read from another server
+
+	showsValues bool // some value has shown between two servers
+}
+
+// channel is one direction of a connection, or else of a link.
+type channel struct {
+	connection fact.Connection // zero for messages and datagrams
+	from, to   string
+}
+
+// send is a write of a server to the network.
+type send struct {
+	moment
+	channel
+	code    *kernel.Code // may be nil
+	payload string       // the end of the bytes, without an HTTP header
+	heard   kernel.Time  // when the server had last read from another server
+}
+
+// tailSize is more than the length of any pattern.
+const tailSize = 64
+
+func (f *Follower) watchWire() {
+	w := &f.wire
+	w.tails, w.senders, w.heard = map[channel][]byte{}, map[channel]*kernel.Code{}, map[string]kernel.Time{}
+	if streams := f.machines.Streams; streams != nil {
+		streams.Tap(f.noteTransfer)
+	}
+	f.machines.Net.Watch(f.noteMessage)
+}
+
+// noteTransfer watches what programs read, and not what arrives. A paused program has not seen what waits in its socket.
+func (f *Follower) noteTransfer(t stream.Transfer) {
+	if f.isClient[t.Node] || t.Node == t.Peer {
+		return
+	}
+	if t.IsWrite {
+		f.noteSend(channel{t.Connection, t.Node, t.Peer}, t.Data, t.Code)
+		return
+	}
+	c := channel{t.Connection, t.Peer, t.Node}
+	tail := f.wire.tails[c]
+	data := slices.Concat(tail, t.Data)
+	f.wire.tails[c] = bytes.Clone(data[max(len(data)-tailSize, 0):])
+	f.noteArrival(c, func(v *value) bool { return v.isIn(t.Data) || v.isIn(data) && !v.isIn(tail) })
+}
+
+func (f *Follower) noteMessage(n *kernel.Node, op simnet.Operation, when simnet.When, m simnet.Message) {
+	if f.isClient[n.Name()] || when != simnet.Before || m.From == m.To || stream.IsOfConnection(m.Content) {
+		return
+	}
+	c, data := channel{from: m.From, to: m.To}, appendTexts(nil, reflect.ValueOf(m.Content), 0)
+	if op == simnet.Sending {
+		f.noteSend(c, data, nil)
+	} else {
+		f.noteArrival(c, func(v *value) bool { return v.isIn(data) })
+	}
+}
+
+// noteSend notes that a server sends some bytes. code is nil if the sender runs on the simulator's stack.
+func (f *Follower) noteSend(c channel, data []byte, code *kernel.Code) {
+	event := f.machines.Sim.Event()
+	isRunning := func(call run.Call) bool { return call.Since <= event && event <= call.Return.Event }
+	isWanted, hasValue := slices.ContainsFunc(f.wire.calls, isRunning), false
+	f.active(func(v *value) { hasValue = hasValue || v.isIn(data) })
+	if code == nil && (isWanted || hasValue) {
+		code = callers()
+	}
+	if hasValue {
+		f.wire.senders[c] = code
+	}
+	if !isWanted {
+		return
+	}
+	if slices.ContainsFunc(f.wire.calls, func(call run.Call) bool { return isRunning(call) && call.Process == c.to }) {
+		f.searchAllDisks()
+	}
+	if _, body, ok := bytes.Cut(data, []byte("\r\n\r\n")); ok {
+		data = body
+	}
+	payload := string(data[max(len(data)-tailSize, 0):])
+	f.wire.sends = append(f.wire.sends, send{f.now(), c, code, payload, f.wire.heard[c.from]})
+}
+
+func (f *Follower) noteArrival(c channel, has func(*value) bool) {
+	isFromPeer := !f.isClient[c.from]
+	if isFromPeer {
+		f.wire.heard[c.to] = f.machines.Sim.Now()
+		f.wire.showsValues = f.wire.showsValues || slices.ContainsFunc(f.controls, has)
+	}
+	f.active(func(v *value) {
+		if has(v) {
+			f.wire.showsValues = f.wire.showsValues || isFromPeer
+			v.copiesAt(c.to).isExpected = true
+			f.note(v, sighting{kind: artifact.ValueReceived, node: c.to, from: c.from, code: f.wire.senders[c]})
+		}
+	})
+}
+
+// appendTexts appends the strings and the bytes that a message has or points to.
+func appendTexts(b []byte, v reflect.Value, depth int) []byte {
+	const deepest = 12 // pointers can form a cycle
+	if depth > deepest {
+		return b
+	}
+	switch v.Kind() {
+	case reflect.String:
+		return append(append(b, v.String()...), 0)
+	case reflect.Pointer, reflect.Interface:
+		return appendTexts(b, v.Elem(), depth+1)
+	case reflect.Struct:
+		for _, field := range v.Fields() {
+			b = appendTexts(b, field, depth+1)
+		}
+	case reflect.Map:
+		for key, element := range v.Seq2() { //faultline:allow map-order only the presence of a value counts
+			b = appendTexts(appendTexts(b, key, depth+1), element, depth+1)
+		}
+	case reflect.Slice, reflect.Array:
+		if v.Kind() == reflect.Slice && v.Type().Elem().Kind() == reflect.Uint8 {
+			return append(append(b, v.Bytes()...), 0)
+		}
+		for i := range v.Len() {
+			b = appendTexts(b, v.Index(i), depth+1)
+		}
+	default:
+	}
+	return b
+}
+
+// callers returns the user's lines that have led to a call of a callback node.
+func callers() *kernel.Code {
+	var counters [32]uintptr
+	frames := runtime.CallersFrames(counters[:runtime.Callers(1, counters[:])])
+	code := &kernel.Code{IsUsers: true}
+	for frame, more := frames.Next(); more; frame, more = frames.Next() {
+		if simgo.UnderTest(frame) {
+			code.Stack = append(code.Stack, frameOf(frame))
+		} else if len(code.Stack) > 0 {
+			break
+		}
+	}
+	return code
+}
+
+func frameOf(f runtime.Frame) kernel.Frame {
+	name := failure.StableFunctions(f.Function)
+	return kernel.Frame{Function: name[strings.LastIndex(name, ".")+1:], File: f.File, Line: f.Line}
+}
+
+// response is how the servers have responded to a call.
+type response struct {
+	send        // of the server that has made the response
+	via  string // has passed it on to the client; may be empty
+}
+
+// responseTo returns the response that a call has got. ok is false if no server has sent one.
+func (w *wire) responseTo(call *run.Call) (r response, ok bool) {
+	during := slices.DeleteFunc(slices.Clone(w.sends), func(s send) bool {
+		return s.event < call.Since || s.event > call.Return.Event
+	})
+	r.send, ok = last(during, func(s send) bool { return s.to == call.Process && isUsers(s.code) })
+	if !ok {
+		r.send, ok = last(during, func(s send) bool { return s.to == call.Process })
+	}
+	if original, isRelayed := last(during, func(s send) bool { return r.relays(s, during) }); ok && isRelayed {
+		return response{original, r.from}, true
+	}
+	return r, ok
+}
+
+// relays reports whether a response repeats the response of another server, which the same function has asked for.
+func (r send) relays(original send, all []send) bool {
+	isAnswer := original.to == r.from && original.connection.Dialer == r.from
+	if !isAnswer || original.order > r.order || original.payload != r.payload {
+		return false
+	}
+	return slices.ContainsFunc(all, func(request send) bool {
+		return request.connection == original.connection && request.from == r.from && shareFunction(request.code, r.code)
+	})
+}
+
+func shareFunction(a, b *kernel.Code) bool {
+	return isUsers(a) && isUsers(b) && slices.ContainsFunc(a.Stack, func(f kernel.Frame) bool { return f.Function == b.Stack[0].Function })
+}
+
+func isUsers(code *kernel.Code) bool { return code != nil && code.IsUsers && len(code.Stack) > 0 }
+
+func last[T any](items []T, fits func(T) bool) (_ T, ok bool) {
+	for _, item := range slices.Backward(items) {
+		if fits(item) {
+			return item, true
+		}
+	}
+	return *new(T), false
+}
+
+func first[T any](items []T, fits func(T) bool) (_ T, ok bool) {
+	if i := slices.IndexFunc(items, fits); i >= 0 {
+		return items[i], true
+	}
+	return *new(T), false
+}

@@ -1,0 +1,70 @@
+package run
+
+import (
+	"slices"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/history"
+	"github.com/hmdsefi/faultline/internal/finding"
+)
+
+// Violation is a promise of a workload that a run has broken, with the operations that show it.
+type Violation struct {
+	Workload       string // such as "Keys"; empty if the promise is about the whole system
+	Check, Message string // as in a failure
+	Harm           string // such as "a read is stale"
+	Damage         finding.Damage
+	Servers        []string
+
+	// Each of these calls may be nil.
+	Witness *Call // has got the wrong response
+	Missed  *Call // is a write whose effect that response lacks
+	Shown   *Call // has written the old, repeated or refused value that this response has
+	// Others are further calls that the checker names. In an outage they are the latest call that has failed at each server.
+	Others []Call
+
+	// Controls are values that were confirmed early in the run. Where none of them shows, no value can be seen.
+	Controls []string
+}
+
+// Call is an operation of a workload.
+type Call struct {
+	*history.Operation
+	Node  string // the server that it has called
+	Text  string // such as "put(k4 = k4-c3-11z)"
+	Value string // the unique value that it writes; may be empty
+
+	Since      uint64 // the event from which its client has waited for the response
+	IsTimedOut bool
+}
+
+// Calls returns the calls that a violation names.
+func (v *Violation) Calls() (calls []Call) {
+	for _, c := range []*Call{v.Shown, v.Missed, v.Witness} {
+		if c != nil {
+			calls = append(calls, *c)
+		}
+	}
+	return append(calls, v.Others...)
+}
+
+// Fate is what a replay has observed of a violation.
+type Fate struct {
+	Violation
+	Title    string // says what the cause is, in words that fit each of its runs
+	Cause    finding.WorkloadCause
+	Location finding.Location
+	Summary  artifact.Fate
+	Suspects []string // the servers whose goroutines and logs may say why they do not catch up or recover
+}
+
+// FatesWith returns a fate of the run for each of some causes that it has.
+func (r *Result) FatesWith(causes []finding.WorkloadCause) (fates []Fate) {
+	for _, cause := range causes {
+		isSame := func(f Fate) bool { return f.Cause.Signature("") == cause.Signature("") }
+		if i := slices.IndexFunc(r.Fates, isSame); i >= 0 {
+			fates = append(fates, r.Fates[i])
+		}
+	}
+	return fates
+}

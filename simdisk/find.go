@@ -1,0 +1,102 @@
+package simdisk
+
+import (
+	"bytes"
+	"strings"
+)
+
+// Spot is a place in a file. The zero value is no place.
+type Spot struct {
+	Path string
+	Off  int64
+}
+
+// Search looks for any of some byte strings in the files of a volume. It is for reports: it costs no time, no fault
+// applies, and nothing is recorded.
+type Search struct {
+	Patterns [][]byte
+	Durable  bool // look only at what a power loss with [LoseAll] leaves
+}
+
+// In returns a place that has one of the patterns, or the zero value. It first tries hint, such as the result of an earlier call.
+func (s Search) In(v *Volume, hint Spot) Spot {
+	if s.isAt(v.d.root, hint) {
+		return hint
+	}
+	return s.below(v.d.root, "")
+}
+
+func (s Search) entries(dir *inode) map[string]*inode {
+	if s.Durable {
+		return dir.dur
+	}
+	return dir.cur
+}
+
+func (s Search) content(file *inode) *sparse {
+	if s.Durable {
+		return &file.disk
+	}
+	return &file.data
+}
+
+func (s Search) isAt(x *inode, spot Spot) bool {
+	for name := range strings.SplitSeq(spot.Path, "/") {
+		if x = s.entries(x)[name]; x == nil {
+			return false
+		}
+	}
+	return s.indexAround(s.content(x), spot.Off) >= 0
+}
+
+func (s Search) below(dir *inode, prefix string) Spot {
+	entries := s.entries(dir)
+	for _, name := range sortedNames(entries) {
+		switch x := entries[name]; {
+		case x.isDir():
+			if spot := s.below(x, prefix+name+"/"); spot.Path != "" {
+				return spot
+			}
+		case x.target == "":
+			if off := s.indexIn(s.content(x)); off >= 0 {
+				return Spot{prefix + name, off}
+			}
+		}
+	}
+	return Spot{}
+}
+
+// indexIn returns the offset of a pattern in a file, or -1.
+func (s Search) indexIn(file *sparse) int64 {
+	for _, p := range file.pieces {
+		if i := s.index(p.b); i >= 0 {
+			return p.off + int64(i)
+		}
+		if off := s.indexAround(file, p.end()); off >= 0 {
+			return off
+		}
+	}
+	return -1
+}
+
+// indexAround returns the offset of a pattern that touches an offset, or -1.
+func (s Search) indexAround(file *sparse, off int64) int64 {
+	longest := 0
+	for _, pattern := range s.Patterns {
+		longest = max(longest, len(pattern))
+	}
+	window, start := make([]byte, 2*longest), max(off-int64(longest), 0)
+	if i := s.index(window[:file.read(window, start)]); i >= 0 {
+		return start + int64(i)
+	}
+	return -1
+}
+
+func (s Search) index(b []byte) int {
+	for _, pattern := range s.Patterns {
+		if i := bytes.Index(b, pattern); i >= 0 {
+			return i
+		}
+	}
+	return -1
+}
