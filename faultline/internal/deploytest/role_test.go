@@ -88,3 +88,21 @@ func TestBadRoleIsRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestSpareCommandWaitsForJoin(t *testing.T) {
+	var boots []string
+	run(t, func(w *faultline.World) {
+		isReady := func(string) error { return nil }
+		w.Command("n1", "./testdata/member").Ready(isReady)
+		spares := w.Commands(2, "spare", "./testdata/member").Ready(isReady).Spare()
+		w.Script(
+			fault.Fault{Kind: fault.Join, At: time.Second, Target: fault.Target{Group: "spares"}},
+			fault.Fault{Kind: fault.Kill, At: 2 * time.Second, For: time.Millisecond, Target: fault.Target{Group: "servers", Pick: fault.All}},
+		)
+		w.Final("count the starts", func() error {
+			boots = []string{fmt.Sprint(w.Sim().Node("n1").Boot()), fmt.Sprint(spares.Nodes()[0].Boot() + spares.Nodes()[1].Boot())}
+			return nil
+		})
+	})
+	equal(t, boots, "2", "1")
+}
