@@ -251,7 +251,7 @@ func (f *Fault) Strength() string {
 	} else {
 		add(f.Rate != 0 && (f.Kind != SlowDisk || f.Rate != 1), info.rate, f.Rate)
 	}
-	add(f.Count != 0 && (f.Kind != CrashLoop || f.Count != 1), info.count, f.Count)
+	add(f.Count != 0 && (f.Kind != CrashLoop && f.Kind != Corrupt || f.Count != 1), info.count, f.Count)
 	add(f.Amount != 0, info.amount, f.Amount)
 	add(f.Grace > 0 && f.Grace != DefaultGrace, "grace period %v", f.Grace)
 	add(f.Grace < 0, "%s", "no grace period")

@@ -34,6 +34,7 @@ func newLessons() *lessons {
 		conflicts:  map[functionSays]bool{},
 		idleErrors: map[string]idleError{},
 		capacities: map[string]capacity{},
+		topology:   topology{hasResponded: map[string]bool{}},
 		reads:      manners{usual: habits{}},
 		writes:     manners{usual: habits{}},
 	}

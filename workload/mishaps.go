@@ -87,7 +87,6 @@ func (c *cluster) requestedRules() (rules fault.Rules) {
 		Weight:   50,
 		Every:    phase / 4,
 		Target:   servers,
-		Rate:     fault.Range{Min: 1, Max: 4},
 		Count:    fault.Range{Min: 1, Max: 2},
 		Profiles: []string{"flip", "cut", "zero"},
 	})

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
+	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/workload"
 )
 
@@ -103,6 +104,40 @@ func TestProgressNeedsEachPool(t *testing.T) {
 			workload.Add(w, workload.Options{Within: 3 * time.Second, Takeover: time.Second}, addCallbackFleet(w, b)...)
 			w.Faults(nil)
 			w.Script(fault.Fault{Kind: fault.Kill, At: time.Second, Target: fault.Target{Nodes: []string{"n1", other}}})
+		})
+	}
+}
+
+// TestOneMinorityLosesData has a rule that would wipe each server in turn.
+func TestOneMinorityLosesData(t *testing.T) {
+	for servers, want := range map[int]int{3: 1, 5: 2} {
+		out, err := faultline.Once(faultline.Options{}, 1, func(w *faultline.World) {
+			workload.Add(w, survives(workload.EmptyDisk), addCallbackFleet(w, blueprint{servers: servers})...)
+			w.Faults(fault.Rules{{Kind: fault.WipeDisk, Every: 100 * time.Millisecond, For: fault.Span{Min: time.Millisecond, Max: 2 * time.Millisecond}, Target: fault.Target{Group: "servers"}}})
+		})
+		if err != nil || out.Failure != nil {
+			t.Fatal(err, out.Failure)
+		}
+		wiped := slices.DeleteFunc(slices.Clone(out.World.Sim().Nodes()), func(n *kernel.Node) bool { return n.Boot() < 2 })
+		if len(wiped) != want {
+			t.Errorf("%d of %d servers have lost their disks, want %d", len(wiped), servers, want)
+		}
+	}
+}
+
+// TestDeadShardFails has a key that stops without any fault, while all other keys go on.
+func TestDeadShardFails(t *testing.T) {
+	for within, want := range map[time.Duration]string{2 * time.Second: "no write of the key k7 has succeeded", time.Minute: ""} {
+		wantVerdict(t, 2, want, func(w *faultline.World) {
+			s := addFronts(w, func(f *front, c command) reply {
+				if c.Key == "k7" && f.node.Sim().Node("n3").Boot() > 1 && f.now() < 9*time.Second {
+					return reply{Refusal: "no leader"}
+				}
+				return f.apply(c)
+			})
+			workload.Add(w, workload.Options{Within: within}, s.keys())
+			w.Faults(nil)
+			w.Script(fault.Fault{Kind: fault.Kill, At: time.Second, For: time.Millisecond, Target: fault.Target{Nodes: []string{"n3"}}})
 		})
 	}
 }

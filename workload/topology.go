@@ -14,7 +14,8 @@ import (
 // topology is what the first run has seen of how the servers share the work. It does not say which server has which key,
 // because other seeds may place the keys elsewhere.
 type topology struct {
-	responders []string // the servers that have responded to a client
+	// hasResponded says for each server that the first run has called whether it has ever responded.
+	hasResponded map[string]bool
 
 	// shardTakeover is how long the slowest piece has needed to do without a server. It is 0 if all pieces have recovered together.
 	shardTakeover time.Duration
@@ -68,9 +69,8 @@ func (c *caller) writeOf(p piece, id string) (op operation) {
 
 // noteResponder takes a call of the first run.
 func (t *topology) noteResponder(r result) {
-	if node := inputOf(r.Operation).Node; (r.Status == history.OK || r.isAnswered) && !slices.Contains(t.responders, node) {
-		t.responders = append(t.responders, node)
-	}
+	node := inputOf(r.Operation).Node
+	t.hasResponded[node] = t.hasResponded[node] || r.Status == history.OK || r.isAnswered
 }
 
 // findPools divides the servers by their jobs. The first pool has the servers that respond to clients, and their replicas, such
@@ -78,12 +78,12 @@ func (t *topology) noteResponder(r result) {
 func (c *cluster) findPools() [][]*kernel.Node {
 	all := c.parts.Machines
 	servers := except(all.Group(machines.Servers), c.parts.Programs.Jobs())
-	for _, server := range except(except(c.servers, c.roster.spares), machines.Nodes(servers)) {
+	for _, server := range except(c.servers, machines.Nodes(slices.Concat(servers, all.Spares()))) {
 		servers = append(servers, all.Of(server))
 	}
 	responds := func(m *machines.Machine) bool {
-		responders := c.lessons.topology.responders
-		return slices.Contains(c.servers, m.Node) && (len(responders) == 0 || slices.Contains(responders, m.Name()))
+		hasResponded, wasCalled := c.lessons.topology.hasResponded[m.Name()] // this seed may have drawn more servers
+		return slices.Contains(c.servers, m.Node) && (hasResponded || !wasCalled)
 	}
 	pools, index := make([][]*kernel.Node, 1), map[string]int{}
 	for _, m := range servers {
