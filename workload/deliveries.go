@@ -109,6 +109,14 @@ func (s *stream) judgeEnd(h hearing, since int) verdict {
 	return verdict{}
 }
 
+// without leaves out the change of a value, or else all deletes.
+func (s *stream) without(ops []*history.Operation, blamed *history.Operation) []*history.Operation {
+	f := s.feedOf(ops)
+	return slices.DeleteFunc(slices.Clone(ops), func(op *history.Operation) bool {
+		return op.Function != subscribeFunction.name && f.changeOf(op).Value == f.changeOf(blamed).Value
+	})
+}
+
 // current returns the latest chain of each subscriber.
 func (f *feed) current() []*chain {
 	return slices.DeleteFunc(slices.Clone(f.chains), func(c *chain) bool { return f.latest[c.first.Process] != c })
@@ -159,16 +167,15 @@ func (f *feed) judgeOrder() verdict {
 		change := f.changeOf(first.op)
 		return disorderOfChanges(harm, contradiction{first.text, change.Value, f.rivalOf(first.op, change.Position), first.op})
 	}
-	const missed = "a subscriber misses a change"
 	err := checker.CheckWatches()
 	if gap, isGap := errors.AsType[*revision.Gap](err); isGap {
-		return disorderOfChanges(missed, f.describeGap(f.chains[gap.Watch], gap.Revision))
+		return f.judgeGap(f.chains[gap.Watch], gap.Revision)
 	} else if err != nil {
 		return disorderOfChanges("two changes have one position", err)
 	}
 	for _, c := range f.chains {
 		if write := f.unplaced(c); write != nil && f.isBefore(write, c.changes[len(c.changes)-1]) {
-			return disorderOfChanges(missed, contradiction{"no subscriber has got " + valueOf(write), valueOf(write), write, c.changes[len(c.changes)-1]})
+			return disorderOfChanges(missedChange, contradiction{"no subscriber has got " + valueOf(write), valueOf(write), write, c.changes[len(c.changes)-1]})
 		}
 	}
 	return verdict{}
@@ -237,12 +244,18 @@ func (f *feed) rivalOf(op *history.Operation, at int64) (later *history.Operatio
 	return later
 }
 
-// describeGap names the change at a position, and the change with which a chain has passed it.
-func (f *feed) describeGap(c *chain, at int64) error {
+const missedChange = "a subscriber misses a change"
+
+// judgeGap names the change at a position, and the change with which a chain has passed it. Stores keep their deletes
+// differently, so a delete that is missed has a harm of its own.
+func (f *feed) judgeGap(c *chain, at int64) verdict {
 	skipped := f.rivalOf(nil, at)
 	passed := c.changes[slices.IndexFunc(c.changes, func(op *history.Operation) bool { return f.changeOf(op).Position > at })]
-	change := f.changeOf(skipped)
-	return contradiction{fmt.Sprintf("%s has skipped %v", passed.Process, received(change)), change.Value, skipped, passed}
+	change, harm := f.changeOf(skipped), missedChange
+	if change.Value == "" {
+		harm = "a subscriber misses a delete"
+	}
+	return disorderOfChanges(harm, contradiction{fmt.Sprintf("%s has skipped %v", passed.Process, received(change)), change.Value, skipped, passed})
 }
 
 // isBefore reports whether a write had returned before the write of a received change began.

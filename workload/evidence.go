@@ -92,7 +92,13 @@ func (c *cluster) isOnServer(f *kernel.Failure) bool {
 	return slices.ContainsFunc(c.parts.Machines.Group(machines.Servers), func(m *machines.Machine) bool { return m.Name() == f.Node })
 }
 
-// verdictsOf judges an object again and again, each time without the key that was to blame. Two keys can have two causes.
+// divisible is an object whose history can be judged without a part of it.
+type divisible interface {
+	// without returns the operations that have nothing to do with a blamed operation.
+	without(ops []*history.Operation, blamed *history.Operation) []*history.Operation
+}
+
+// verdictsOf judges an object again and again, each time without the part that was to blame. Two keys can have two causes.
 func (a *audit) verdictsOf(o object) (all []verdict) {
 	const most = 4
 	h := hearing{cluster: a.cluster, ops: a.operationsOf(o), readings: a.readings}
@@ -103,10 +109,11 @@ func (a *audit) verdictsOf(o object) (all []verdict) {
 		}
 		all = append(all, found)
 		ops := blamedBy(found.err)
-		if len(ops) == 0 || keyOf(ops[0]) == "" {
+		parts, isDivisible := o.(divisible)
+		if len(ops) == 0 || !isDivisible {
 			break
 		}
-		h.ops = slices.DeleteFunc(slices.Clone(h.ops), func(op *history.Operation) bool { return keyOf(op) == keyOf(ops[0]) })
+		h.ops = parts.without(h.ops, ops[0])
 	}
 	return all
 }

@@ -282,6 +282,10 @@ type keyValue struct{ key, value string }
 
 func (kv keyValue) String() string { return kv.key + " = " + cmp.Or(kv.value, nothing.String()) }
 
+func (*keys) without(ops []*history.Operation, blamed *history.Operation) []*history.Operation {
+	return slices.DeleteFunc(slices.Clone(ops), func(op *history.Operation) bool { return keyOf(op) == keyOf(blamed) })
+}
+
 func (k *keys) checkWritten(ops operations) error {
 	wrote := func(op *history.Operation) (any, bool) {
 		value, isWritten := writtenBy(op)

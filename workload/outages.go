@@ -191,13 +191,6 @@ func (o *outages) beginPeriod(isFirst bool) {
 	}
 }
 
-// flood adds writes to the burst of the server that accepts them.
-func (o *outages) flood(writes int) {
-	if at := slices.Index(o.names, o.accepting()); at >= 0 {
-		o.bursts[at] += writes
-	}
-}
-
 // probeAll gives each probing client a round.
 func (o *outages) probeAll() {
 	for server := range o.probes {

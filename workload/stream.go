@@ -88,6 +88,7 @@ type stream struct {
 	Stream
 	cluster     *cluster
 	subscribers []*subscriber
+	flood       flood
 	lastKey     string // that was confirmed to have a value
 }
 

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -52,6 +53,26 @@ func (s *stream) addClients() {
 		add(node, node, false)
 	}
 	add("roaming", c.names[0], true)
+	c.addRole("client-flooding", s.floodRole())
+}
+
+// flood is the writes that the stream still gets for a subscriber that stalls.
+type flood struct{ writes, size int }
+
+// floodRole makes the writes of a flood, a few at a time. A system may join the changes that it makes at once into one message.
+func (s *stream) floodRole() role {
+	const writesPerTick = 8
+	return role{
+		demand: func() int {
+			writes := min(s.flood.writes, writesPerTick)
+			s.flood.writes -= writes
+			return writes
+		},
+		plan: func(r *rand.Rand, id string) task {
+			op, node := s.publish(drawStreamKey(r), s.cluster.enlarge(s, id, s.flood.size)), s.cluster.accepting()
+			return func(me *caller, round int) { me.call(round, op, node) }
+		},
+	}
 }
 
 // drawHabits makes some subscribers slow. A flood of writes costs as much as a run, so half of the runs have none.
@@ -154,17 +175,19 @@ func (sub *subscriber) record(me *caller, f function, in input) clients.Op {
 	return op
 }
 
-// take notes a change, and returns how long the subscriber then stops reading. While it stalls, the stream gets a flood of writes.
+// take notes a change, and returns how long the subscriber then stops reading. When it stalls, the stream gets a flood of writes.
+// It then reads those slowly, so that the server's buffers stay full.
 func (sub *subscriber) take(change Change) (pause time.Duration) {
-	const smallestFlood, largestFlood = 128, 512
+	const smallestFlood, largestFlood, largestFloodValue = 128, 512, 64 << 10
 	c := sub.cluster
 	sub.hasRead, sub.heardAt = true, c.now()
 	if !sub.FromNow {
 		sub.next = max(sub.next, change.Position+1)
 	}
 	if pause = sub.pause; sub.stallAt > 0 && c.now() >= sub.stallAt {
-		sub.stallAt, pause = 0, time.Duration(sub.draws.Between(int64(c.times.takeover), int64(4*c.times.takeover)))
-		c.outages.flood(int(sub.draws.Between(smallestFlood, largestFlood)))
+		sub.stallAt, pause = 0, time.Duration(sub.draws.Between(int64(c.times.takeover), int64(2*c.times.takeover)))
+		sub.pause = c.times.takeover >> sub.draws.Below(6)
+		sub.flood = flood{writes: int(sub.draws.Between(smallestFlood, largestFlood)), size: largestFloodValue >> sub.draws.Below(10)}
 	}
 	return min(pause, c.quiet()-c.now())
 }

@@ -371,6 +371,9 @@ func (a anomalies) Error() string {
 	return fmt.Sprintf("%v\nthe run also shows: %s", &all[0], strings.Join(others, ", "))
 }
 
+// Blamed returns the transactions of the worst anomaly.
+func (a anomalies) Blamed() []*history.Operation { return a.forbidden()[0].Txns }
+
 func (a anomalies) Unwrap() error { return a.Violation }
 
 // checkLasting demands that the final reads have each confirmed append. A confirmed write may have been overwritten, but not by
