@@ -215,3 +215,18 @@ func TestShrunkArtifactHasTheFate(t *testing.T) {
 		t.Errorf("the report lacks the fate:\n%s", text)
 	}
 }
+
+func TestRecheckTellsCausesApart(t *testing.T) {
+	faultline.ContinueSimulated(t)
+	root := t.TempDir()
+	output := runDiary(t, "forgets-count forgets-keys", "FAULTLINE_ARTIFACTS="+root)
+	number := regexp.MustCompile(`finding (\d), .*: Keys: `).FindStringSubmatch(output)
+	lists, _ := filepath.Glob(filepath.Join(root, "*", "*", "recheck.json"))
+	if number == nil || len(lists) != 1 {
+		t.Fatalf("the search has not found the keys:\n%s", output)
+	}
+	output = runDiary(t, "forgets-count", "FAULTLINE_RECHECK="+lists[0])
+	if strings.Count(output, ": still there: ") != 1 || strings.Contains(output, "finding "+number[1]+": still there") {
+		t.Errorf("only the counter is still wrong:\n%s", output)
+	}
+}

@@ -24,6 +24,8 @@ type candidateReply struct {
 	shrinker.Trial
 	Hash  [32]byte      // of the trace
 	Facts *kernel.Facts // of the failure, whose JSON lacks them
+
+	HasViolations bool // only the test's process knows which causes of a workload's failure must stay
 }
 
 // tryCandidate runs a candidate in a worker, and returns the reply.
@@ -33,7 +35,7 @@ func (w *worker) tryCandidate(request *candidateRequest) *candidateReply {
 		w.T.Run("candidate", func(t *testing.T) {
 			x := w.runner.forShrinker(t, run.Config{})(schedule, request.Options)
 			if f := x.Failure; f == nil || !w.runner.leakedGoroutine && utf8.ValidString(f.Check+f.Message) { // JSON would change other text
-				reply = &candidateReply{Trial: shrinker.TrialOf(x), Hash: x.End.Hash}
+				reply = &candidateReply{Trial: shrinker.TrialOf(x), Hash: x.End.Hash, HasViolations: len(x.Violations) > 0}
 				if f != nil {
 					reply.Facts = f.Facts
 				}
@@ -87,7 +89,7 @@ func (w *shrinkWorkers) Start(c shrinker.Candidate) func() (shrinker.Trial, bool
 			return shrinker.Trial{}, false
 		}
 		<-call.Finished()
-		if reply := replyOf[candidateReply](call); reply != nil {
+		if reply := replyOf[candidateReply](call); reply != nil && !reply.HasViolations {
 			if reply.Failure != nil {
 				reply.Failure.Facts = reply.Facts
 			}

@@ -11,6 +11,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/search"
+	"github.com/hmdsefi/faultline/internal/runner/variant"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -157,7 +158,8 @@ func (l *loop) runHere(t *testing.T, r *search.Run, a *attempt) {
 		a.job.run.Experiment, a.job.experiment, a.recipe.Experiment = made.Name(), made, made
 		a.job.name = seedJob(a.job.run).name
 	}
-	a.outcome.Work += l.runner.follow(t, a)
+	variant.Follow(l.runner.in(t).Execute, a.recipe, a.run)
+	a.outcome.Work += a.run.FollowWork
 }
 
 // diagnose finds the cause of a failure that is to be told after the search. If that is accepted, the plan learns of the run behind it.

@@ -10,7 +10,6 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/report"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/shrinker"
-	"github.com/hmdsefi/faultline/internal/runner/variant"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo/debugger"
 )
@@ -24,15 +23,6 @@ func (c *State) newExplainer() *postmortem.Explainer {
 		Deadline:     c.deadline,
 		Unrestricted: c.Options.Unrestricted,
 	}
-}
-
-// follow finds the fates of the values behind a workload's failure, and returns the work that this has taken.
-func (rn *runner) follow(t *testing.T, a *attempt) time.Duration {
-	t.Helper()
-	if replay := variant.Follow(rn.in(t).Execute, a.recipe, a.run); replay != nil {
-		return replay.Work()
-	}
-	return 0
 }
 
 // describe returns what a report needs to know of a job.

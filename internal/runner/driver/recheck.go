@@ -232,6 +232,9 @@ func (s *Sweep) attribute(t *testing.T, sus *suspect, a *attempt) bool {
 	}
 	f := &accept.Failed{Config: a.recipe, Result: a.run}
 	s.kind.Diagnose(try, f, new(accept.Ledger))
+	if s.attributeFates(t, sus, a) {
+		return sus.proof != ""
+	}
 	if !sus.hasExactly(f) {
 		others, isOfOther := s.blameOthers(t, sus, a, f)
 		v := s.policy.Accepted.Including(others).Sift(s.kind, try, a.recipe, a.run)

@@ -91,12 +91,14 @@ func (f *findings) toRecheck(group []*sighting) recheck.Finding {
 	var causes []finding.Cause
 	isListed := map[string]bool{}
 	for _, s := range group {
-		causes = append(causes, s.Cause)
+		if !s.Cause.IsOfWorkload() { // the entries of its runs have such a cause
+			causes = append(causes, s.Cause)
+		}
 		schedules := slices.DeleteFunc([]*fault.Schedule{s.Shrunk, s.Schedule}, func(s *fault.Schedule) bool { return s == nil })
 		if len(schedules) == 0 {
 			continue
 		}
-		key := fmt.Sprint(schedules[0].Expect.Check, s.Cause.Damage, s.Cause.Trigger)
+		key := fmt.Sprint(schedules[0].Expect.Check, s.Cause.Damage, s.Cause.Trigger, s.Cause.Workload)
 		keys := []string{key, key + s.Location.At.Place + s.heading().When}
 		hasOwnFaults := s.HasNeededFaults != nil
 		if !hasOwnFaults && (isListed[keys[1]] || isListed[key] && !s.job.isSystematic) { // a seed adds only needless faults

@@ -5,6 +5,7 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/runner/pins"
+	"github.com/hmdsefi/faultline/internal/runner/variant"
 )
 
 // A run ends at its first failure, so a bug that fails most seeds early would leave nothing of them for other bugs.
@@ -32,8 +33,9 @@ func (s *Sweep) retryWithoutKnownFaults(t *testing.T, seed *attempt) *attempt {
 		a.recipe.Silent = true
 		a.recipe.Scripted = scripted
 		a.run = s.runner.execute(t, a.recipe)
+		variant.Follow(s.runner.in(t).Execute, a.recipe, a.run)
 		s.Summary.Retries++
-		seed.outcome.Work += a.run.Work() + s.runner.follow(t, a)
+		seed.outcome.Work += a.run.Work()
 		switch {
 		case a.run.Failure == nil || a.run.SetupErr != nil:
 			return nil

@@ -26,7 +26,7 @@ type wire struct {
 	senders map[channel]*kernel.Code
 	heard   map[string]kernel.Time // when each server has last read from another server
 
-	showsValues bool // some value has shown between two servers
+	showsValues bool // some value was seen as it spread between the servers
 }
 
 // channel is one direction of a connection, or else of a link.
@@ -110,18 +110,31 @@ func (f *Follower) noteSend(c channel, data []byte, code *kernel.Code) {
 }
 
 func (f *Follower) noteArrival(c channel, has func(*value) bool) {
-	isFromPeer := !f.isClient[c.from]
-	if isFromPeer {
+	if !f.isClient[c.from] {
 		f.wire.heard[c.to] = f.machines.Sim.Now()
-		f.wire.showsValues = f.wire.showsValues || slices.ContainsFunc(f.controls, has)
+		f.noteVisibility(c.to, has)
 	}
 	f.active(func(v *value) {
 		if has(v) {
-			f.wire.showsValues = f.wire.showsValues || isFromPeer
 			v.copiesAt(c.to).isExpected = true
 			f.note(v, sighting{kind: artifact.ValueReceived, node: c.to, from: c.from, code: f.wire.senders[c]})
 		}
 	})
+}
+
+// noteVisibility takes a message between two servers. A value must show at two receivers, because a server may forward
+// requests in plain text and still encrypt its replication.
+func (f *Follower) noteVisibility(to string, has func(*value) bool) {
+	if f.wire.showsValues {
+		return
+	}
+	enough := min(2, len(f.violations[0].Servers)-1)
+	for _, v := range slices.Concat(f.controls, f.values) {
+		if !slices.Contains(v.receivers, to) && has(v) {
+			v.receivers = append(v.receivers, to)
+			f.wire.showsValues = f.wire.showsValues || len(v.receivers) >= enough
+		}
+	}
 }
 
 // appendTexts appends the strings and the bytes that a message has or points to.

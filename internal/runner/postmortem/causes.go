@@ -6,6 +6,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/shrinker"
+	"github.com/hmdsefi/faultline/internal/runner/variant"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -20,13 +21,35 @@ func keepingCauses(runner shrinker.Runner, f *kernel.Failure, causes []finding.W
 		if !failure.Same(x.Failure, f) {
 			return x
 		}
-		o.Follow, o.Full, o.Contents = x.Violations, false, false
-		x.Fates = runner(s, o).Fates
-		if len(x.FatesWith(causes)) < len(causes) {
+		if follow(runner, s, o, x); len(x.FatesWith(causes)) < len(causes) {
 			other := *x.Failure
 			other.Check += ", for another cause"
 			x.Failure = &other
 		}
 		return x
 	}
+}
+
+// follow gives its fates to a run that a runner has made.
+func follow(runner shrinker.Runner, s *fault.Schedule, o shrinker.RunOptions, x *run.Result) {
+	variant.Follow(func(c run.Config) *run.Result {
+		o.Follow, o.Patience, o.Full, o.Contents = c.Follow, c.Patience, false, false
+		return runner(s, o)
+	}, run.Config{}, x)
+}
+
+// causesToResume returns the causes of a recorded run that its shrunk schedule has kept. small may be nil.
+func causesToResume(c Case, full *run.Result, small *fault.Schedule) (causes []finding.WorkloadCause) {
+	shrunk := full
+	if small != nil && len(full.Fates) > 0 {
+		runner := c.Runner.ForShrinker(c.Config)
+		shrunk = runner(small, shrinker.RunOptions{})
+		follow(runner, small, shrinker.RunOptions{}, shrunk)
+	}
+	for _, f := range run.OneForEachCause(full.Fates) {
+		if len(shrunk.FatesWith([]finding.WorkloadCause{f.Cause})) > 0 {
+			causes = append(causes, f.Cause)
+		}
+	}
+	return causes
 }

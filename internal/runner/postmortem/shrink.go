@@ -184,6 +184,7 @@ func (ex *Explainer) Resume(c Case, was *Resumed, full *run.Result, f *kernel.Fa
 		const format = "the run does not fail as it was recorded: now it is %q, it was %q"
 		return "", fmt.Errorf(format, signature, was.Key.Signature())
 	}
+	c.Causes = causesToResume(c, full, was.Small)
 	memory := shrinker.ReadCache(was.Dir, signature)
 	defer memory.KeepIn(was.Dir)()
 	var small *shrinker.Result

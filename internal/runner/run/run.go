@@ -39,6 +39,7 @@ type Result struct {
 	Scenario      Scenario        // zero for other tests
 	Violations    []Violation     // all that a workload has found wrong, beginning with the failure
 	Fates         []Fate          // of those violations; nil until a replay has followed their values
+	FollowWork    time.Duration   // of that replay
 
 	// These fields are set if the run has failed, and has a check that waits for the system to recover.
 	Patience     time.Duration // the least [Config.Patience] with which the run fails in the same way
@@ -78,7 +79,7 @@ const knownPrimesSpeedup = 32
 // Work estimates the CPU time of the run. It counts what the run did, so it is the same on every
 // machine.
 func (r *Result) Work() time.Duration {
-	work := time.Duration(r.End.Events+r.EventsInVain) * EventWork
+	work := time.Duration(r.End.Events+r.EventsInVain)*EventWork + r.FollowWork
 	if r.System != nil {
 		work += r.System.ProgramWork + r.System.KeyWork/knownPrimesSpeedup
 	}

@@ -68,3 +68,16 @@ func (r *Result) FatesWith(causes []finding.WorkloadCause) (fates []Fate) {
 	}
 	return fates
 }
+
+// OneForEachCause returns the fates that no earlier or more precise fate stands for.
+func OneForEachCause(fates []Fate) (causes []Fate) {
+	byPrecision := func(a, b Fate) int {
+		return finding.Cause{Workload: a.Cause}.Compare(finding.Cause{Workload: b.Cause})
+	}
+	for _, f := range slices.SortedStableFunc(slices.Values(fates), byPrecision) {
+		if !slices.ContainsFunc(causes, func(known Fate) bool { return known.Cause.Joins(f.Cause) }) {
+			causes = append(causes, f)
+		}
+	}
+	return causes
+}

@@ -15,20 +15,12 @@ import (
 // whatever the check and the faults. A run can have several.
 
 // causesIn returns one fate for each cause of a run that is not accepted. If all are accepted, it returns those.
-func (k *Kind) causesIn(x *run.Result) (causes []run.Fate) {
+func (k *Kind) causesIn(x *run.Result) []run.Fate {
 	fates := k.accepted.Uncovered(x)
 	if len(fates) == 0 {
 		fates = x.Fates
 	}
-	byPrecision := func(a, b run.Fate) int {
-		return finding.Cause{Workload: a.Cause}.Compare(finding.Cause{Workload: b.Cause})
-	}
-	for _, f := range slices.SortedStableFunc(slices.Values(fates), byPrecision) {
-		if !slices.ContainsFunc(causes, func(known run.Fate) bool { return known.Cause.Joins(f.Cause) }) {
-			causes = append(causes, f)
-		}
-	}
-	return causes
+	return run.OneForEachCause(fates)
 }
 
 // diagnosisOfFates returns the diagnosis of the first fate, with those of the others. when names the faults.

@@ -1,0 +1,41 @@
+package workload_test
+
+import (
+	"os"
+	"os/exec"
+	"regexp"
+	"testing"
+
+	"github.com/hmdsefi/faultline/faultline"
+	"github.com/hmdsefi/faultline/workload"
+)
+
+// TestValuesOfCallbackNodesAreFollowed runs each failing test in a process of its own.
+func TestValuesOfCallbackNodesAreFollowed(t *testing.T) {
+	const line = ` \(store_test\.go:\d+\)`
+	for _, c := range []struct {
+		system
+		says string
+	}{
+		{
+			system{name: "hidden", design: design{confirmsAlone: true}, workloads: "log"},
+			`confirmed append\(\S+\)` + line + `(?s).*no value shows in the messages`, // these servers share their memory
+		},
+		{
+			system{name: "pushed", design: design{gossips: true, pushesOnce: true}, promises: eventual, workloads: "keys"},
+			`had not received the value, and responded to get.*` + line,
+		},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			if os.Getenv("IS_CHILD") != "" {
+				faultline.Run(t, faultline.Options{}, c.setup)
+				return
+			}
+			child := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
+			child.Env = append(child.Environ(), "IS_CHILD=1", "FAULTLINE_ARTIFACTS=off", "FAULTLINE_SHRINK=off", "FAULTLINE_BUDGET=1s", "FAULTLINE_KEEP_GOING=0")
+			if output, _ := child.CombinedOutput(); !regexp.MustCompile(c.says).Match(output) {
+				t.Errorf("the output lacks %s\n%s", c.says, output)
+			}
+		})
+	}
+}
