@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/hmdsefi/faultline/faultline"
-	"github.com/hmdsefi/faultline/workload"
 )
 
 // TestValuesOfCallbackNodesAreFollowed runs each failing test in a process of its own.
@@ -22,8 +21,8 @@ func TestValuesOfCallbackNodesAreFollowed(t *testing.T) {
 			`confirmed append\(\S+\)` + line + `(?s).*no value shows in the messages`, // these servers share their memory
 		},
 		{
-			system{name: "pushed", design: design{gossips: true, pushesOnce: true}, promises: eventual, workloads: "keys"},
-			`had not received the value, and responded to get.*` + line,
+			system{name: "pushed", design: design{gossips: true, pushesOnce: true}, promises: eventual, workloads: "log"},
+			`had not received the value, and responded to read.*` + line,
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -21,6 +21,7 @@ import (
 type wire struct {
 	calls []run.Call // whose responses are wanted
 	sends []send     // of servers, during those calls
+	reads []read     // of clients, likewise
 
 	tails   map[channel][]byte // the last bytes that were read, because a value can be split between two reads
 	senders map[channel]*kernel.Code
@@ -44,6 +45,12 @@ type send struct {
 	heard   kernel.Time  // when the server had last read from another server
 }
 
+// read is a read of a client from the network.
+type read struct {
+	moment
+	channel
+}
+
 // tailSize is more than the length of any pattern.
 const tailSize = 64
 
@@ -58,6 +65,9 @@ func (f *Follower) watchWire() {
 
 // noteTransfer watches what programs read, and not what arrives. A paused program has not seen what waits in its socket.
 func (f *Follower) noteTransfer(t stream.Transfer) {
+	if f.isClient[t.Node] && !t.IsWrite {
+		f.noteRead(channel{t.Connection, t.Peer, t.Node})
+	}
 	if f.isClient[t.Node] || t.Node == t.Peer {
 		return
 	}
@@ -73,22 +83,43 @@ func (f *Follower) noteTransfer(t stream.Transfer) {
 }
 
 func (f *Follower) noteMessage(n *kernel.Node, op simnet.Operation, when simnet.When, m simnet.Message) {
-	if f.isClient[n.Name()] || when != simnet.Before || m.From == m.To || stream.IsOfConnection(m.Content) {
+	if when != simnet.Before || m.From == m.To || stream.IsOfConnection(m.Content) {
 		return
 	}
-	c, data := channel{from: m.From, to: m.To}, appendTexts(nil, reflect.ValueOf(m.Content), 0)
-	if op == simnet.Sending {
+	c := channel{from: m.From, to: m.To}
+	if f.isClient[n.Name()] {
+		if op == simnet.Receiving {
+			f.noteRead(c)
+		}
+		return
+	}
+	if data := appendTexts(nil, reflect.ValueOf(m.Content), 0); op == simnet.Sending {
 		f.noteSend(c, data, nil)
 	} else {
 		f.noteArrival(c, func(v *value) bool { return v.isIn(data) })
 	}
 }
 
+func isDuring(call *run.Call, event uint64) bool {
+	return call.Since <= event && event <= call.Return.Event
+}
+
+// isAwaited reports whether a client is making one of the wanted calls. An empty name stands for any client.
+func (f *Follower) isAwaited(client string) bool {
+	return slices.ContainsFunc(f.wire.calls, func(call run.Call) bool {
+		return isDuring(&call, f.machines.Sim.Event()) && (client == "" || call.Process == client)
+	})
+}
+
+func (f *Follower) noteRead(c channel) {
+	if f.isAwaited(c.to) {
+		f.wire.reads = append(f.wire.reads, read{f.now(), c})
+	}
+}
+
 // noteSend notes that a server sends some bytes. code is nil if the sender runs on the simulator's stack.
 func (f *Follower) noteSend(c channel, data []byte, code *kernel.Code) {
-	event := f.machines.Sim.Event()
-	isRunning := func(call run.Call) bool { return call.Since <= event && event <= call.Return.Event }
-	isWanted, hasValue := slices.ContainsFunc(f.wire.calls, isRunning), false
+	isWanted, hasValue := f.isAwaited(""), false
 	f.active(func(v *value) { hasValue = hasValue || v.isIn(data) })
 	if code == nil && (isWanted || hasValue) {
 		code = callers()
@@ -99,7 +130,7 @@ func (f *Follower) noteSend(c channel, data []byte, code *kernel.Code) {
 	if !isWanted {
 		return
 	}
-	if slices.ContainsFunc(f.wire.calls, func(call run.Call) bool { return isRunning(call) && call.Process == c.to }) {
+	if f.isAwaited(c.to) {
 		f.searchAllDisks()
 	}
 	if _, body, ok := bytes.Cut(data, []byte("\r\n\r\n")); ok {
@@ -196,17 +227,35 @@ type response struct {
 
 // responseTo returns the response that a call has got. ok is false if no server has sent one.
 func (w *wire) responseTo(call *run.Call) (r response, ok bool) {
-	during := slices.DeleteFunc(slices.Clone(w.sends), func(s send) bool {
-		return s.event < call.Since || s.event > call.Return.Event
-	})
-	r.send, ok = last(during, func(s send) bool { return s.to == call.Process && isUsers(s.code) })
-	if !ok {
-		r.send, ok = last(during, func(s send) bool { return s.to == call.Process })
+	during := slices.DeleteFunc(slices.Clone(w.sends), func(s send) bool { return !isDuring(call, s.event) })
+	// Servers also respond to calls that the client has given up, and libraries send acknowledgments and pings.
+	best := 0
+	for _, s := range during {
+		isItsRead := func(got read) bool {
+			return got.channel == s.channel && got.order > s.order && isDuring(call, got.event)
+		}
+		if s.to != call.Process || !slices.ContainsFunc(w.reads, isItsRead) {
+			continue
+		}
+		if rank := s.rankFor(call); rank >= best {
+			r.send, ok, best = s, true, rank
+		}
 	}
 	if original, isRelayed := last(during, func(s send) bool { return r.relays(s, during) }); ok && isRelayed {
 		return response{original, r.from}, true
 	}
 	return r, ok
+}
+
+// rankFor says how likely a send is the response to a call. A client library may have asked another server.
+func (s send) rankFor(call *run.Call) (rank int) {
+	if s.from == call.Node {
+		rank += 2
+	}
+	if isUsers(s.code) {
+		rank++
+	}
+	return rank
 }
 
 // relays reports whether a response repeats the response of another server, which the same function has asked for.
