@@ -13,11 +13,12 @@ import (
 // and have all confirmed writes. Then it writes once more. The run ends as soon as that is decided.
 type audit struct {
 	*caller
-	deadline time.Duration
-	undos    []operation // that have not succeeded yet
-	isDone   bool
-	verdict  verdict   // so far
-	readings []reading // the latest final reads; nil unless the servers have settled, and the run fails
+	deadline  time.Duration
+	undos     []operation // that have not succeeded yet
+	isDone    bool
+	verdict   verdict   // so far
+	differing []verdict // of the latest verdict
+	readings  []reading // the latest final reads; nil unless the servers have settled, and the run fails
 
 	overdue         verdict       // the first verdict with the present harm that has come after times.within
 	overdueSince    time.Duration // when it has come; 0 if there is none
@@ -67,7 +68,7 @@ func (a *audit) isAtWork() bool {
 
 // note takes the latest verdict. Call it within the simulator.
 func (a *audit) note(found verdict) {
-	a.verdict = found
+	a.verdict, a.differing = found, found.differing
 	isNew := found.check != a.overdue.check || found.harm != a.overdue.harm || found.object != a.overdue.object
 	switch {
 	case found.err == nil:
@@ -231,6 +232,7 @@ func (a *audit) readServers(s *survey) verdict {
 func (a *audit) askAll(s *survey, mustServe bool) (unsettled verdict) {
 	survivors := a.survivors()
 	s.ask(survivors, func(r result) bool { return r.isAnswered && !a.isUsual(s.manners, r) }) // as for a rate limit
+	var differing []verdict
 	for _, r := range s.rows {
 		if r.isSettled {
 			continue
@@ -241,10 +243,14 @@ func (a *audit) askAll(s *survey, mustServe bool) (unsettled verdict) {
 		}
 		found.object = r.object
 		r.isSettled = found.err == nil
+		if found.check == checkConverges {
+			differing = append(differing, found)
+		}
 		if unsettled.err == nil || found.check == checkResponds && unsettled.check != checkResponds {
 			unsettled = found
 		}
 	}
+	unsettled.differing = differing
 	return unsettled
 }
 

@@ -174,6 +174,7 @@ func TestFailureNamesItsCause(t *testing.T) {
 		}},
 		{bugs: "forgets-keys", says: []string{
 			`when it was synced on 1 of 1 disk`,
+			`n1 started again, and read state\n`,
 			`removed the value from state; that was the last copy \(` + lineWith(t, "replaces"),
 			`responded to get\(\w+\) with nothing \(` + lineWith(t, "responds"),
 		}},

@@ -24,6 +24,10 @@ func TestValuesOfCallbackNodesAreFollowed(t *testing.T) {
 			system{name: "pushed", design: design{gossips: true, pushesOnce: true}, promises: eventual, workloads: "log"},
 			`had not received the value, and responded to read.*` + line,
 		},
+		{
+			system{name: "taken twice", design: design{repeats: true}, workloads: "queue"},
+			`responded to dequeue\(\) with (item\S+) .*` + line + `(?s).*confirmed enqueue\(item.*responded to dequeue.*responded to dequeue`,
+		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			if os.Getenv("IS_CHILD") != "" {

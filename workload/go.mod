@@ -8,6 +8,7 @@ require (
 	github.com/hmdsefi/faultline/faultline v0.1.0
 	github.com/hmdsefi/faultline/history v0.1.0
 	github.com/hmdsefi/faultline/human v0.1.0
+	github.com/hmdsefi/faultline/internal v0.1.0
 	github.com/hmdsefi/faultline/internal/runner v0.1.0
 	github.com/hmdsefi/faultline/kernel v0.1.0
 	github.com/hmdsefi/faultline/simgo v0.1.0
@@ -17,7 +18,6 @@ require (
 require (
 	github.com/anishathalye/porcupine v1.3.1 // indirect
 	github.com/hmdsefi/faultline/artifact v0.1.0 // indirect
-	github.com/hmdsefi/faultline/internal v0.1.0 // indirect
 	github.com/hmdsefi/faultline/shrink v0.1.0 // indirect
 	github.com/hmdsefi/faultline/simdisk v0.1.0 // indirect
 	github.com/hmdsefi/faultline/strictjson v0.1.0 // indirect

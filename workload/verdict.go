@@ -43,6 +43,8 @@ type verdict struct {
 	harm   string // such as "a read is stale"
 	err    error  // the whole message; it wraps the checker's error
 	ahead  outlook
+
+	differing []verdict // for each part on which the servers differ, if they have not settled
 }
 
 // outlook says whether later reads can change a verdict.

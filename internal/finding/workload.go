@@ -59,6 +59,7 @@ type WorkloadCause struct {
 	// No entry has these fields.
 	Place        string // that line, such as "main.go:85"
 	Response     string // the line of the wrong response; may be empty
+	Damaged      string // a file that a power loss has damaged, if a library panics at the next start
 	AfterRestart bool   // the server has restarted since the write
 }
 
@@ -101,6 +102,8 @@ func (c WorkloadCause) Joins(other WorkloadCause) bool {
 	isOneLoss := c.Damage == LostWrite && other.mayBeLoss() || other.Damage == LostWrite && c.mayBeLoss()
 	hasOneHarm := c.Damage == other.Damage || c.Fate.isOfWrite() || isOneLoss
 	switch {
+	case shared(c.Damaged, other.Damaged): // a library has many checks for one damaged file
+		return true
 	case other.Fate == Outdated && c.Fate != Unobserved:
 		return hasOneHarm && (shared(c.Response, other.Response) || c.Workload == other.Workload && c.Response == other.Response)
 	case c.Fate != other.Fate, c.Detail != other.Detail, !hasOneHarm:

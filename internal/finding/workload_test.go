@@ -20,6 +20,7 @@ func TestWhichFailuresOfWorkloadsJoin(t *testing.T) {
 		{"another harm of an early confirmation", early, func(c *WorkloadCause) { c.Damage, c.Place = StaleResponse, "main.go:71" }, true},
 		{"an early confirmation elsewhere", early, func(c *WorkloadCause) { c.Workload, c.Place = "Log", "main.go:71" }, false},
 		{"another workload without values", count, func(c *WorkloadCause) { c.Workload = "Keys" }, false},
+		{"another panic for one file", WorkloadCause{Fate: Panicking, Damaged: "raft.db"}, func(c *WorkloadCause) { c.Detail = "bad page" }, true},
 		{"another error", WorkloadCause{Fate: Refusing, Detail: "draining"}, func(c *WorkloadCause) { c.Detail = "no identity" }, false},
 	} {
 		other := c.first

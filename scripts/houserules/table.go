@@ -63,7 +63,7 @@ var table = map[string]moduleRule{
 		siblings: []string{"human", "internal", "internal/runner", "kernel", "simdisk", "simgo", "fault", "history", "artifact", "faultline"},
 	},
 	"workload": {
-		siblings: []string{"human", "internal/runner", "kernel", "simnet", "simgo", "fault", "history", "check", "faultline"},
+		siblings: []string{"human", "internal", "internal/runner", "kernel", "simnet", "simgo", "fault", "history", "check", "faultline"},
 	},
 	"cmd-faultline": {
 		siblings: []string{"human", "internal", "artifact", "timeline", "fault", "kernel", "simgo", "detvet"},

@@ -12,6 +12,7 @@ import (
 type disks struct {
 	callers     map[*kernel.Node]*kernel.Code // of each node's latest call to a file
 	begun       map[operation]*kernel.Code    // of the operations that take time
+	loadings    map[*kernel.Node]*loading     // of each node's latest start
 	showsValues bool                          // some value has shown on a disk
 }
 
@@ -29,6 +30,30 @@ type copies struct {
 	isOnItsWay      bool // a write with the value has begun
 }
 
+// loading says which files of its earlier processes a process has read.
+type loading struct {
+	unread map[string]bool
+	read   []string
+}
+
+func (f *Follower) beginLoading(n *kernel.Node) *loading {
+	l := &loading{unread: map[string]bool{}}
+	if volume := f.machines.Disks.Volume(n); volume != nil {
+		for _, file := range volume.Contents() {
+			l.unread[file.Path] = true
+		}
+	}
+	f.disks.loadings[n] = l
+	return l
+}
+
+// noteRead takes a read of a file. l may be nil.
+func (l *loading) noteRead(path string) {
+	if l != nil && l.unread[path] {
+		l.unread[path], l.read = false, append(l.read, path)
+	}
+}
+
 func (v *value) copiesAt(node string) *copies {
 	if v.copies[node] == nil {
 		v.copies[node] = new(copies)
@@ -38,6 +63,7 @@ func (v *value) copiesAt(node string) *copies {
 
 func (f *Follower) watchDisks() {
 	f.disks.callers, f.disks.begun = map[*kernel.Node]*kernel.Code{}, map[operation]*kernel.Code{}
+	f.disks.loadings = map[*kernel.Node]*loading{}
 	f.machines.Sim.OnCall(func(site kernel.Site) {
 		if site.Call != nil && site.Call.Peer == nil {
 			f.disks.callers[site.Node] = site.Call.Code
@@ -51,6 +77,9 @@ func (f *Follower) watchDisks() {
 }
 
 func (f *Follower) noteOperation(n *kernel.Node, op simdisk.Op, when simdisk.When) {
+	if op.Kind == simdisk.Read {
+		f.disks.loadings[n].noteRead(op.Path)
+	}
 	isWrite := op.Kind == simdisk.Write || op.Kind == simdisk.Append
 	isSync := op.Kind == simdisk.Sync || op.Kind == simdisk.SyncDir
 	removes := op.Kind == simdisk.Truncate || op.Kind == simdisk.Rename || op.Kind == simdisk.Remove ||

@@ -39,8 +39,9 @@ type moment struct {
 // change is a crash, a start, a pause or the end of a pause.
 type change struct {
 	moment
-	node string
-	kind kernel.Change
+	node    string
+	kind    kernel.Change
+	loading *loading // of a start
 }
 
 // value is a unique value that is followed.
@@ -164,7 +165,11 @@ func (f *Follower) NodeChanged(n *kernel.Node, kind kernel.Change) {
 	if f.isClient[n.Name()] {
 		return
 	}
-	f.changes = append(f.changes, change{f.now(), n.Name(), kind})
+	c := change{moment: f.now(), node: n.Name(), kind: kind}
+	if kind == kernel.Started {
+		c.loading = f.beginLoading(n)
+	}
+	f.changes = append(f.changes, c)
 	if kind == kernel.PowerLost || kind == kernel.Started {
 		f.active(func(v *value) { f.search(v, n, artifact.ValueLost, nil) })
 	}

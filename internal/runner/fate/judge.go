@@ -13,7 +13,6 @@ import (
 	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
-	"github.com/hmdsefi/faultline/simgo"
 )
 
 // inquiry finds the fate of one violation.
@@ -25,13 +24,13 @@ type inquiry struct {
 	confirmed response // to the missed write; zero if it has had none
 }
 
-// Fates returns what has become of each violation, after the run has ended. exits says how programs have ended by themselves.
-func (f *Follower) Fates(exits []simgo.Exit) (fates []run.Fate) {
+// Fates returns what has become of each violation, after the run has ended. left is what it has left.
+func (f *Follower) Fates(left *run.Evidence) (fates []run.Fate) {
 	for _, v := range f.violations {
-		fate := f.judge(v, exits)
+		fate := f.judge(v, left)
 		// Of two replicas that differ, the one with the older write may have rightly preferred it. Then the other one lacks it.
 		if other, ok := mirrored(v); ok && fate.Cause.Fate == finding.Removed {
-			if second := f.judge(other, exits); second.Cause.Fate == finding.Unreceived {
+			if second := f.judge(other, left); second.Cause.Fate == finding.Unreceived {
 				fate = second
 			}
 		}
@@ -50,13 +49,13 @@ func mirrored(v run.Violation) (_ run.Violation, ok bool) {
 	return v, ok
 }
 
-func (f *Follower) judge(v run.Violation, exits []simgo.Exit) run.Fate {
+func (f *Follower) judge(v run.Violation, left *run.Evidence) run.Fate {
 	q := inquiry{Follower: f, Fate: run.Fate{Violation: v}}
 	q.Cause = finding.WorkloadCause{Workload: v.Workload, Damage: v.Damage, Fate: finding.Unobserved}
 	q.Summary = artifact.Fate{Workload: v.Workload, Harm: v.Harm, Headline: v.Harm, Message: v.Message}
 	switch {
 	case v.Damage == finding.Outage:
-		q.judgeOutage(exits)
+		q.judgeOutage(left)
 	case v.Damage == finding.Panic:
 		q.judgePanic(f.machines.Sim.Failure())
 	case v.Witness != nil:
@@ -106,8 +105,10 @@ func (q *inquiry) judgeResponse() {
 	}
 	if q.Missed != nil {
 		q.tellConfirmation()
-		q.tellRestart(server)
 		q.tellOverlap()
+	}
+	if write := cmp.Or(q.Missed, q.Shown); write != nil {
+		q.tellRestart(server, write)
 	}
 	state := ""
 	switch missed, shown := q.valueOf(q.Missed), q.valueOf(q.Shown); {

@@ -72,14 +72,19 @@ func (q *inquiry) tellRemoval(v *value, gone sighting) {
 	}
 }
 
-// tellRestart tells when a server has last started or resumed, if that was between the missed write and the wrong response.
-func (q *inquiry) tellRestart(server string) {
+// tellRestart tells when a server has last started or resumed, if that was between a write and the wrong response.
+func (q *inquiry) tellRestart(server string, write *run.Call) {
+	const mostFiles = 3
 	between := slices.DeleteFunc(slices.Clone(q.changes), func(c change) bool {
-		return c.node != server || c.event < q.Missed.Invoke.Event || c.order > q.wrong.order
+		return c.node != server || c.event < write.Invoke.Event || c.order > q.wrong.order
 	})
 	if c, ok := last(between, func(c change) bool { return c.kind == kernel.Started }); ok {
 		q.Cause.AfterRestart = true
-		q.tell(c.moment, nil, "%s started again", server)
+		if len(c.loading.read) > 0 {
+			q.tell(c.moment, nil, "%s started again, and read %s", server, human.List(c.loading.read, mostFiles))
+		} else {
+			q.tell(c.moment, nil, "%s started again", server)
+		}
 	}
 	if c, ok := last(between, func(c change) bool { return c.kind == kernel.Resumed }); ok {
 		q.tell(c.moment, nil, "%s resumed", server)
@@ -111,7 +116,7 @@ func (q *inquiry) noteBlindSpots() {
 		return
 	}
 	if !q.wire.showsValues && len(q.Servers) > 1 {
-		note("no value shows in the messages between the servers; TLS, compression or another encoding would hide it there")
+		note("no value shows in the messages between the servers; they send none, or TLS, compression or another encoding hides it")
 	}
 	if !q.disks.showsValues {
 		note("no value shows on the disks; the servers store none, or encryption, compression or another encoding hides it")

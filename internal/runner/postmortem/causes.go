@@ -33,7 +33,7 @@ func keepingCauses(runner shrinker.Runner, f *kernel.Failure, causes []finding.W
 // follow gives its fates to a run that a runner has made.
 func follow(runner shrinker.Runner, s *fault.Schedule, o shrinker.RunOptions, x *run.Result) {
 	variant.Follow(func(c run.Config) *run.Result {
-		o.Follow, o.Patience, o.Full, o.Contents = c.Follow, c.Patience, false, false
+		o.Follow, o.Patience, o.Full, o.Contents = c.Follow, c.Patience, c.Level == kernel.LevelFull, false
 		return runner(s, o)
 	}, run.Config{}, x)
 }

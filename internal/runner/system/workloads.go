@@ -31,7 +31,6 @@ func diagnosisOfFates(fates []run.Fate, when string) *report.Diagnosis {
 		all = append(all, report.Diagnosis{
 			Cause:    finding.Cause{Workload: f.Cause, Damage: f.Damage},
 			Location: f.Location,
-			IsVague:  true,
 			Describe: func(*kernel.Failure) report.Heading { return heading },
 		})
 	}
@@ -62,7 +61,7 @@ func (k *Kind) explainFates(ex *postmortem.Explainer, c postmortem.Case, full *r
 		ofFaults := diagnosisOf(e, full, f)
 		told.Diagnosis = diagnosisOfFates(causes, ofFaults.Describe(f).When)
 		for _, d := range told.Diagnosis.All() {
-			d.Schedule, d.Shrunk, d.Without, d.IsVague = ofFaults.Schedule, ofFaults.Shrunk, ofFaults.Without, false
+			d.Schedule, d.Shrunk, d.Without = ofFaults.Schedule, ofFaults.Shrunk, ofFaults.Without
 		}
 	})
 	return told

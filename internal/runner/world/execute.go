@@ -194,17 +194,29 @@ func (e *execution) result() *Result {
 	if e.connections == nil || !e.connections.BrokeInOvertime() {
 		x.Failure = e.Sim.Failure()
 	}
-	if x.Failure != nil && e.Violations != nil {
-		x.Violations = e.Violations(x.Failure)
-	}
-	if x.Failure != nil && e.follower != nil {
-		x.Fates = e.follower.Fates(x.System.Evidence.Exits)
-	}
+	e.addViolations(x)
 	shorten(x.Failure)
 	x.Begun, x.Next = e.Sim.Event(), e.next
 	x.End = e.soFar()
 	e.dateBack(x)
 	return x
+}
+
+// addViolations adds what a workload has found wrong in a failed run, and the fates if the run has followed them. A panic
+// here must not lose the failure.
+func (e *execution) addViolations(x *Result) {
+	if x.Failure == nil || e.Violations == nil {
+		return
+	}
+	defer func() {
+		if v := recover(); v != nil {
+			x.Failure.Message += fmt.Sprintf("\nits values were not followed, because of a bug in faultline: %v", v)
+		}
+	}()
+	x.Violations = e.Violations(x.Failure)
+	if e.follower != nil {
+		x.Fates = e.follower.Fates(&x.System.Evidence)
+	}
 }
 
 // maxMessage is how many bytes of a failure's message are kept.
