@@ -2,6 +2,7 @@ package workload_test
 
 import (
 	"os"
+	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -33,7 +34,6 @@ func survives(m workload.Mishap) workload.Options { return workload.Options{Surv
 var operationTests = []fleetTest{
 	{"hung disk", blueprint{}, survives(workload.HungDisk), ""},
 	{"hung disk stops writes", blueprint{waitsForHungLeader: true}, survives(workload.HungDisk), progresses},
-	{"hung disk may stop writes", blueprint{waitsForHungLeader: true}, workload.Options{}, ""},
 	{"full restart loses data", blueprint{dropsAtFullRestart: true}, workload.Options{}, "confirmed writes last"},
 	{"upgrade", blueprint{hasV2: true}, workload.Options{}, ""},
 	{"upgrade changes the format", blueprint{hasV2: true, changesFormat: true}, workload.Options{}, converges},
@@ -108,12 +108,35 @@ func TestProgressNeedsEachPool(t *testing.T) {
 	}
 }
 
+func TestHungDiskMayStopWrites(t *testing.T) {
+	faultline.Run(t, faultline.Options{Seeds: 20}, func(w *faultline.World) {
+		b := blueprint{waitsForHungLeader: true, needsCoordinator: true, hasV2: true}
+		workload.Add(w, workload.Options{Takeover: 4 * time.Second}, addCallbackFleet(w, b)...)
+		w.Faults(fault.Operations().Only(fault.StallDisk))
+	})
+}
+
+func TestPassSaysWhatItLacks(t *testing.T) {
+	out, err := exec.Command(os.Args[0], "-test.v", "-test.run=^TestHungDiskMayStopWrites$").CombinedOutput()
+	for _, want := range []string{
+		"not tried: a kill of all servers (fault.Operations), an empty disk (Survives: EmptyDisk), damaged files (Survives: DamagedFiles), " +
+			"new and removed members (workload.Members);",
+		"writes stopped for as long as the disk of one server hung",
+		"progress was not checked while coordinator is away",
+	} {
+		if err != nil || !strings.Contains(string(out), want) {
+			t.Errorf("want %q in the output (%v):\n%s", want, err, out)
+		}
+	}
+}
+
 // TestOneMinorityLosesData has a rule that would wipe each server in turn.
 func TestOneMinorityLosesData(t *testing.T) {
 	for servers, want := range map[int]int{3: 1, 5: 2} {
 		out, err := faultline.Once(faultline.Options{}, 1, func(w *faultline.World) {
 			workload.Add(w, survives(workload.EmptyDisk), addCallbackFleet(w, blueprint{servers: servers})...)
-			w.Faults(fault.Rules{{Kind: fault.WipeDisk, Every: 100 * time.Millisecond, For: fault.Span{Min: time.Millisecond, Max: 2 * time.Millisecond}, Target: fault.Target{Group: "servers"}}})
+			briefly := fault.Span{Min: time.Millisecond, Max: 2 * time.Millisecond}
+			w.Faults(fault.Rules{{Kind: fault.WipeDisk, Every: 100 * time.Millisecond, For: briefly, Target: fault.Target{Group: "servers"}}})
 		})
 		if err != nil || out.Failure != nil {
 			t.Fatal(err, out.Failure)
