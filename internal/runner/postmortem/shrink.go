@@ -59,6 +59,7 @@ func (ex *Explainer) newSearch(c Case, x *run.Result, f *kernel.Failure, from sh
 	from.Run = keepingCauses(c.Runner.ForShrinker(c.Config), f, c.Causes)
 	from.Unrestricted, from.Budget, from.Deadline = ex.Unrestricted, ex.Budget, ex.Deadline
 	from.IsPatient = ex.IsPatient
+	from.Violated, from.FollowsValues = violationOf(x, c.Causes), len(c.Causes) > 0
 	return shrinker.New(from.For(x, f))
 }
 

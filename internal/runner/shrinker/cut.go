@@ -1,6 +1,7 @@
 package shrinker
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/hmdsefi/faultline/internal/runner/choice"
@@ -11,7 +12,7 @@ import (
 // and needs no budget. It returns nil if the failure names no such moment, or if it needs the rest of the run.
 func (s *Shrinker) Cut() *Result {
 	if !s.hasTriedCut {
-		s.hasTriedCut, s.cut = true, s.cutAt(s.Failure.Violated)
+		s.hasTriedCut, s.cut = true, s.cutAt(cmp.Or(s.Violated, s.Failure.Violated))
 	}
 	return s.cut
 }
@@ -28,9 +29,9 @@ func (s *Shrinker) cutAt(violated kernel.Time) *Result {
 	entries[len(entries)-1].shape = shape
 	schedule := scheduleOf(s.Schedule, entries)
 	schedule.Shrunk = true
-	// The two runs are the same up to the violation. So if the violation stays, it has the same cause.
+	// The two runs are the same up to the violation, so no further run has to show that the cause is the same.
 	x := s.execute(schedule, RunOptions{Full: true, Contents: true})
-	if x.System == nil || !s.same(x.Failure) || x.Failure.Violated != violated || x.HasGivenUp {
+	if x.System == nil || !s.same(x.Failure) || x.HasGivenUp {
 		return nil
 	}
 	recorded, ok := s.replayable(schedule, x)

@@ -61,6 +61,11 @@ type Config struct {
 	Workers      Workers              // run candidates ahead of the search; may be nil
 	Progress     func(summary string) // is told of each smaller schedule; may be nil
 
+	// Violated, unless it is 0, replaces [kernel.Failure.Violated].
+	Violated kernel.Time
+	// FollowsValues says that Run repeats each run that fails in the same way, to find its cause. Workers cannot do that.
+	FollowsValues bool
+
 	Cache    *Cache          // verdicts of earlier searches; may be nil
 	Start    *fault.Schedule // result of an earlier search, from which this one continues; may be nil
 	Fallback *fault.Schedule // result of an earlier search, returned if nothing smaller is found; may be nil

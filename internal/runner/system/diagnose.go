@@ -67,7 +67,9 @@ func diagnosisOf(e postmortem.Examined, full *run.Result, f *kernel.Failure) *re
 	d := needs.diagnosis(f)
 	d.Schedule, d.Shrunk, d.Location = schedule, shrunk, locate(x, f, needs)
 	d.Without = needs.removeFrom
-	d.HasNeededFaults = func(other *run.Result) bool { return needs.areAmong(needsOf(other, nil).faults) }
+	d.HasNeededFaults = func(other *run.Result) bool {
+		return f.Kind == kernel.KindPanic || needs.areAmong(needsOf(other, nil).faults) // the line of a panic is its cause
+	}
 	return d
 }
 
