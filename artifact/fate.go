@@ -25,6 +25,7 @@ type FateStep struct {
 	Record uint64   `json:"record,omitempty"` // the index of the trace's last record at that moment; 0 if it is not known
 	Text   string   `json:"text"`
 	Place  string   `json:"place,omitempty"` // a line of the user's code, such as "main.go:85"
+	Source *Source  `json:"source,omitzero"` // that line with its code; may be nil
 }
 
 // Trail says where the bytes of a value were seen, up to the last response that contradicts it.

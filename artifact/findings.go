@@ -66,9 +66,20 @@ type Finding struct {
 	Replay   string `json:"replay,omitempty"`   // the command that repeats the run
 	Artifact string `json:"artifact,omitempty"` // the name of the run's directory in [TestDir]
 
+	Pages  []string   `json:"pages,omitempty"` // the HTML files in that directory
+	Shrunk *ShrunkRun `json:"shrunk,omitzero"` // nil unless the fields below describe a shrunk run
+
+	Fates     []Fate     `json:"fates,omitempty"` // what has become of a workload's values
 	Story     []string   `json:"story,omitempty"` // Steps as lines of text
 	Steps     []Step     `json:"steps,omitempty"` // the story as data
 	Exchanges []Exchange `json:"requests,omitempty"`
+}
+
+// ShrunkRun is the smaller run that stands for a [Finding].
+type ShrunkRun struct {
+	Reduction string `json:"reduction"`         // such as "1 of 39 faults"
+	Details   string `json:"details,omitempty"` // as in the finding, for this run
+	Replay    string `json:"replay,omitempty"`  // the command that repeats this run; empty without an artifact
 }
 
 // Place returns the line to look at, such as "store.go:170", or "" if there is none.
@@ -91,6 +102,12 @@ type Related struct {
 	Title  string `json:"title"`
 	Runs   int    `json:"runs"`
 	Replay string `json:"replay"`
+
+	// These fields are set if one of the runs has had a report. They are as in a [Finding].
+	Artifact     string   `json:"artifact,omitempty"`
+	Pages        []string `json:"pages,omitempty"`
+	Story        []string `json:"story,omitempty"`
+	ShrunkReplay string   `json:"shrunk_replay,omitempty"` // repeats the run of the story, if that is a shrunk run
 }
 
 // Tried counts the cases of one kind that a search has.

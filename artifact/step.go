@@ -28,6 +28,13 @@ type Step struct {
 	// Repeats says that Note only repeats the failure's message, so the text of the story leaves it out.
 	Repeats bool `json:"repeats,omitzero"`
 
+	// Record is the index of the step's record in the trace. It is 0 if the step has none.
+	Record uint64 `json:"record,omitzero"`
+	// Sender is the line that has sent a message, if the step has no Source. Only the pages show it.
+	Sender *Source `json:"sender,omitzero"`
+	// IsWrong marks the response that a check of the history has blamed.
+	IsWrong bool `json:"wrong,omitzero"`
+
 	// Exchange is the same for a request and its response. It is 0 for other steps.
 	Exchange int `json:"exchange,omitzero"`
 }

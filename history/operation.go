@@ -2,6 +2,7 @@ package history
 
 import (
 	"fmt"
+	"strings"
 	"time"
 )
 
@@ -73,7 +74,15 @@ func (o *Operation) String() string {
 		s += ": " + end
 	}
 	if !o.Done() {
-		return s + fmt.Sprintf(" [%v, …]", o.Invoke.Time)
+		return s + fmt.Sprintf(" [%s, …]", moment(o.Invoke.Time))
 	}
-	return s + fmt.Sprintf(" [%v, %v]", o.Invoke.Time, o.Return.Time)
+	return s + fmt.Sprintf(" [%s, %s]", moment(o.Invoke.Time), moment(o.Return.Time))
+}
+
+// moment writes a time without minutes, as stories and timelines do.
+func moment(t time.Duration) string {
+	if t < time.Minute {
+		return t.String()
+	}
+	return strings.TrimSuffix(strings.TrimRight(fmt.Sprintf("%d.%09d", t/time.Second, t%time.Second), "0"), ".") + "s"
 }

@@ -30,6 +30,7 @@ type chronicle struct {
 	states  []state
 	faults  []faultSpan
 	effects []effectSpan
+	roles   []roleSpan
 	left    int // spans beyond maxSpans
 
 	unshaded int // effects of which not all links are shaded
@@ -44,7 +45,7 @@ type chronicle struct {
 // the run if nothing ended it.
 type state struct {
 	node        string
-	doing       string // "up", "down" or "paused"
+	doing       string // "up", "down", "paused" or "exited"
 	boot        int
 	from, until kernel.Time
 	lost        bool // down because the power was lost
@@ -101,7 +102,7 @@ func (c *chronicle) add(r *kernel.Record) {
 	}
 	module, what, _ := strings.Cut(r.Kind, "/")
 	switch module {
-	case "node":
+	case "node", "go":
 		c.life(r, what)
 	case "fault":
 		c.fault(r, what)
@@ -112,6 +113,7 @@ func (c *chronicle) add(r *kernel.Record) {
 			c.clients[r.Node] = true
 		}
 	}
+	c.role(r)
 	c.records++
 	c.end = max(c.end, r.Time)
 }
@@ -137,6 +139,8 @@ func (c *chronicle) life(r *kernel.Record, what string) {
 		s.doing = "up"
 	case "pause":
 		s.doing = "paused"
+	case "exit":
+		s.doing = "exited"
 	case "kill", "power-loss":
 		s.doing, s.lost = "down", what == "power-loss"
 	default:
@@ -215,6 +219,11 @@ func (c *chronicle) settle() {
 			if f.lasts > 0 && f.lasts < c.end-f.from {
 				f.until = f.from + f.lasts
 			}
+		}
+	}
+	for i := range c.roles {
+		if c.roles[i].open {
+			c.roles[i].until = c.end
 		}
 	}
 	for i := range c.effects {

@@ -9,7 +9,7 @@ import (
 	"github.com/hmdsefi/faultline/timeline/internal/phrase"
 )
 
-// inWords returns a record as the page holds it: without facts, and with the decisions of the scheduler described.
+// inWords returns a record as the page holds it: without facts, and with words for those that the page shows.
 func inWords(full *kernel.Record) kernel.Record {
 	r := *full
 	r.Attrs = fact.Without(r.Attrs)
@@ -17,6 +17,12 @@ func inWords(full *kernel.Record) kernel.Record {
 		r.Attrs = slices.Clone(r.Attrs)
 		i := slices.IndexFunc(r.Attrs, func(a kernel.Attr) bool { return a.Key == "interleaving" })
 		r.Attrs[i].Text = phrase.VerbFirst(full)
+	}
+	if text := rolesText(full); text != "" {
+		r.Attrs = append(slices.Clip(r.Attrs), kernel.Str("roles", text))
+	}
+	if packet, _ := fact.Sent.Of(full); len(packet.Messages) > 0 && len(packet.Messages[0].Lines) > 0 {
+		r.Attrs = append(slices.Clip(r.Attrs), kernel.Str("sent at", packet.Messages[0].Lines[0]))
 	}
 	return r
 }

@@ -7,9 +7,14 @@ import (
 	"encoding/binary"
 	"encoding/json"
 	"fmt"
+	"os"
+	"path"
+	"path/filepath"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/timeline/internal/draw"
+	"github.com/hmdsefi/faultline/timeline/internal/mention"
 )
 
 // PageOptions say what [Page] holds. The zero value is the default.
@@ -19,6 +24,9 @@ type PageOptions struct {
 	MaxRecords int
 	// MaxSteps is how many events the causal slice has at most, see [Slice].
 	MaxSteps int
+	// Links are other pages, by their paths from the artifact's directory. If it is nil, the page links to those that
+	// the directory has, and to the index.html above it.
+	Links []string
 }
 
 // MaxPageRecords is the largest number of records in a page.
@@ -44,17 +52,41 @@ func Page(a *artifact.Artifact, o PageOptions) ([]byte, error) {
 		return nil, err
 	}
 	p := newPayload(c)
+	p.witness = mention.Witness(a)
 	skip := max(0, c.records-o.MaxRecords)
 	if err := p.trace(a, skip); err != nil {
 		return nil, err
 	}
 	head := headOf(a, c, causes, p, skip)
 	doc := document{report: a.Report, steps: stepsOf(a, 0), logs: a.Logs, chronicle: c, causes: causes, plots: plotsOf(a, c),
-		skipped: skip, cut: p.text.cut, operations: len(a.Operations)}
+		skipped: skip, cut: p.text.cut, operations: len(a.Operations), summary: summaryOf(a), links: o.Links}
+	if o.Links == nil {
+		doc.links = pagesNear(a)
+	}
 	if doc.payload, err = p.encode(head); err != nil {
 		return nil, err
 	}
 	return doc.html(), nil
+}
+
+func summaryOf(a *artifact.Artifact) draw.Summary {
+	return draw.Summary{Fates: a.Report.Fates, ID: "summary", HasTimeline: true}
+}
+
+// pagesNear returns the index of an artifact's test, and the pages that its checks have written.
+func pagesNear(a *artifact.Artifact) (paths []string) {
+	if a.Dir == "" {
+		return nil
+	}
+	if _, err := os.Stat(filepath.Join(a.Dir, "..", artifact.IndexFile)); err == nil {
+		paths = append(paths, "../"+artifact.IndexFile)
+	}
+	for _, f := range a.Report.Files {
+		if path.Ext(f.Name) == ".html" && f.Name != artifact.PageFile {
+			paths = append(paths, f.Name)
+		}
+	}
+	return paths
 }
 
 // trace fills the columns.
@@ -116,6 +148,28 @@ type pageHead struct {
 	Edges   [][3]uint64  `json:"edges"`
 	About   []int        `json:"about"`
 	Logs    []pageLog    `json:"logs,omitempty"`
+	Roles   []pageRole   `json:"roles"`
+	Values  []pageValue  `json:"values"`
+	Wrong   uint64       `json:"wrong"` // the record in which a blamed operation returns; 0 for none
+}
+
+// pageValue is a value whose fate the page has.
+type pageValue struct {
+	Text    string   `json:"text"`
+	ID      string   `json:"id"`      // of the element with its fate
+	Records []uint64 `json:"records"` // at which it has moved
+}
+
+func pageValues(s draw.Summary) []pageValue {
+	values := []pageValue{}
+	for n, t := range s.Trails() {
+		v := pageValue{Text: artifact.Visible(t.Value), ID: s.TrailID(n), Records: []uint64{}}
+		for _, seen := range t.Sightings {
+			v.Records = append(v.Records, seen.Record)
+		}
+		values = append(values, v)
+	}
+	return values
 }
 
 type pageFailure struct {

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/hmdsefi/faultline/history"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/timeline/internal/phrase"
 )
@@ -49,6 +50,9 @@ type payload struct {
 	last    kernel.Record
 	first   uint64
 	scratch []byte
+
+	witness *history.Operation // see mention.Witness
+	wrong   uint64             // the index of its return
 }
 
 func newPayload(c *chronicle) *payload {
@@ -79,6 +83,9 @@ func (p *payload) add(r *kernel.Record) {
 	p.node.unsigned(uint64(node))
 	p.boot.unsigned(uint64(max(r.Boot, 0)))
 	p.partner.unsigned(uint64(p.match.partner(r, p.rows)))
+	if p.witness != nil && r.Kind == "op/return" && opNumber(r) == p.witness.ID {
+		p.wrong = r.Index
+	}
 	p.attributes(r)
 	p.last = *r
 	p.last.Attrs = nil
@@ -86,8 +93,9 @@ func (p *payload) add(r *kernel.Record) {
 }
 
 func (p *payload) attributes(r *kernel.Record) {
-	id, s := p.shapeOf(r)
+	words, _ := phrase.Phrases(r) // they can depend on values
 	r = new(inWords(r))
+	id, s := p.shapeOf(r, words)
 	p.shape.unsigned(uint64(id))
 	if s.key == "" {
 		s.slots[0].unsigned(uint64(p.text.number(r.Kind)))
@@ -134,13 +142,11 @@ func typeOf(a *kernel.Attr) string {
 
 // shapeOf returns the shape of a record. When there are too many, the rest
 // share one, with kind and attributes as texts.
-func (p *payload) shapeOf(r *kernel.Record) (int, *shape) {
+func (p *payload) shapeOf(r *kernel.Record, phrase string) (int, *shape) {
 	// With their lengths, so that no text can pass for another shape, and so
 	// that only the shared shape has no key.
 	k := binary.AppendUvarint(p.scratch[:0], uint64(len(r.Kind)))
 	k = append(k, r.Kind...)
-	phrase, _ := phrase.Phrases(r) // it can depend on values
-	r = new(inWords(r))
 	k = binary.AppendUvarint(k, uint64(len(phrase)))
 	k = append(k, phrase...)
 	for i := range r.Attrs {

@@ -3,6 +3,8 @@ package timeline
 import (
 	_ "embed" // the page's parts
 	"fmt"
+	"net/url"
+	"path"
 	"strings"
 
 	"github.com/hmdsefi/faultline/artifact"
@@ -29,6 +31,8 @@ const maxPageMessage = 4000 // characters of the failure's message
 type document struct {
 	report     *artifact.Report
 	steps      []artifact.Step
+	summary    draw.Summary
+	links      []string // see PageOptions
 	logs       []artifact.LogLine
 	chronicle  *chronicle
 	causes     *Causes
@@ -56,9 +60,9 @@ func (d *document) slot(name string) string {
 	case "payload":
 		return d.payload
 	case "policy":
-		return `<meta http-equiv="Content-Security-Policy" content="` + draw.Policy(pageScript, pageStyle+draw.SequenceStyle) + `">`
+		return `<meta http-equiv="Content-Security-Policy" content="` + draw.Policy(pageScript, pageStyle+draw.PageStyle) + `">`
 	case "style":
-		return "<style>" + pageStyle + draw.SequenceStyle + "</style>"
+		return "<style>" + pageStyle + draw.PageStyle + "</style>"
 	case "script":
 		return `<script type="module">` + pageScript + "</script>"
 	case "title":
@@ -74,9 +78,11 @@ func (d *document) slot(name string) string {
 	case "story":
 		return draw.Paragraphs(strings.Join(draw.Lines(d.steps), "\n"))
 	case "sequence":
-		return draw.Sequence(d.steps, r.Failure == nil, true).Inline("sequence-picture", "group", "The story as a sequence diagram")
+		return draw.Diagram(d.steps, r.Failure == nil)
 	case "details":
-		return stepDetails(d.steps, d.logs)
+		return stepDetails(d.summary, d.steps, d.logs)
+	case "links":
+		return d.navigation()
 	case "command":
 		return draw.Safe(r.Replay.Command)
 	case "facts":
@@ -110,8 +116,27 @@ func (d *document) verdict() string {
 		headline, rest, _ := strings.Cut(message, "\n")
 		what, message = draw.Safe(human.Shorten(headline, maxPageMessage)), rest
 	}
-	return fmt.Sprintf(`<h1><span class="badge">Failed</span> %s</h1>`+"\n"+`<p class="where">%s</p>`+"\n"+`<pre class="message" tabindex="0">%s</pre>`,
-		what, draw.Safe(where), draw.Paragraphs(human.Shorten(message, maxPageMessage)))
+	if d.report.Variant == artifact.ShrunkVariant {
+		where += ", in the shrunk run"
+	}
+	text := `<pre class="message" tabindex="0">` + d.summary.Linked(human.Shorten(message, maxPageMessage)) + "</pre>"
+	if len(d.summary.Fates) > 0 {
+		text = d.summary.HTML() + "<details><summary>What the check says</summary>" + text + "</details>"
+	}
+	return fmt.Sprintf(`<h1><span class="badge">Failed</span> %s</h1>`+"\n"+`<p class="where">%s</p>`+"\n%s", what, draw.Safe(where), text)
+}
+
+// navigation links to the other pages.
+func (d *document) navigation() string {
+	var b strings.Builder
+	for _, link := range d.links {
+		text := link
+		if path.Base(link) == artifact.IndexFile {
+			text = "All findings"
+		}
+		fmt.Fprintf(&b, `<a href="./%s">%s</a>`, draw.Safe((&url.URL{Path: link}).EscapedPath()), draw.Safe(text))
+	}
+	return b.String()
 }
 
 func items(list []string) string {

@@ -2,6 +2,9 @@ package timeline
 
 import (
 	"cmp"
+	"fmt"
+	"strings"
+	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/history"
@@ -38,7 +41,7 @@ func headOf(a *artifact.Artifact, c *chronicle, causes *Causes, p *payload, skip
 		}
 		h.Edges = append(h.Edges, [3]uint64{e.From, e.To, order})
 	}
-	h.Logs = pageLogs(a)
+	h.Logs, h.Roles, h.Values, h.Wrong = pageLogs(a), c.pageRoles(), pageValues(summaryOf(a)), p.wrong
 	h.spans(c, skip)
 	h.operations(a.Operations, c, p.text)
 	h.Strings = p.text.list
@@ -47,7 +50,7 @@ func headOf(a *artifact.Artifact, c *chronicle, causes *Causes, p *payload, skip
 
 // spans adds states, faults and effects to the head.
 func (h *pageHead) spans(c *chronicle, skip int) {
-	doing := map[string]int64{"up": 0, "down": 1, "paused": 2}
+	doing := map[string]int64{"up": 0, "down": 1, "paused": 2, "exited": 3}
 	for i := range c.states {
 		s := &c.states[i]
 		node, ok := c.place[s.node]
@@ -62,13 +65,7 @@ func (h *pageHead) spans(c *chronicle, skip int) {
 	}
 	for i := range c.faults {
 		f := &c.faults[i]
-		text := f.kind
-		for _, part := range []string{f.nodes, f.peers, f.detail} {
-			if part != "" {
-				text += " " + part
-			}
-		}
-		h.Faults = append(h.Faults, pageFault{Kind: f.kind, Area: area(f.kind), Nodes: c.placesOf(f.nodes), Text: human.Shorten(text, phrase.MaxValue),
+		h.Faults = append(h.Faults, pageFault{Kind: f.kind, Area: area(f.kind), Nodes: c.placesOf(f.nodes), Text: human.Shorten(f.text(), phrase.MaxValue),
 			From: f.from, Until: f.until, Record: f.record - skip, Open: f.open, Moment: f.moment})
 	}
 	pairs := 0
@@ -84,6 +81,16 @@ func (h *pageHead) spans(c *chronicle, skip int) {
 		h.Effects = append(h.Effects, pageEffect{What: e.what, Cut: e.cut, Met: e.met,
 			From: e.from, Until: e.until, Record: e.record - skip, Open: e.open, Pairs: links})
 	}
+}
+
+// text describes a fault. If it has ended before its time, the text has both lengths.
+func (f *faultSpan) text() string {
+	text := strings.Join(strings.Fields(strings.Join([]string{f.kind, f.nodes, f.peers, f.detail}, " ")), " ")
+	if lasted := f.until - f.from; lasted < f.lasts {
+		actual := fmt.Sprintf("for=%v (cut short from %v)", time.Duration(lasted).Round(time.Millisecond), time.Duration(f.lasts))
+		text = strings.Replace(text, "for="+time.Duration(f.lasts).String(), actual, 1)
+	}
+	return text
 }
 
 // operations adds the operations of clients.

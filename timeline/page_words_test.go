@@ -31,7 +31,8 @@ func TestPagePhraseFollowsValues(t *testing.T) {
 	p := payload{byShape: map[string]int{}, text: newTexts()}
 	for input, want := range map[string]string{"<nil>": "op 4: get()", "x": "op 4: get(x)"} {
 		r := &kernel.Record{Kind: "op/invoke", Attrs: []kernel.Attr{kernel.Int("op", 4), kernel.Str("function", "get"), kernel.Str("input", input)}}
-		_, s := p.shapeOf(r)
+		p.attributes(r)
+		s := p.shapes[len(p.shapes)-1]
 		if got := phrase.Fill(s.Phrase, r, phrase.Attr); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}

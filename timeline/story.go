@@ -77,7 +77,7 @@ func SpaceTime(a *artifact.Artifact, maxSteps int) ([]byte, error) {
 	if err := readable(a); err != nil {
 		return nil, err
 	}
-	return draw.Sequence(stepsOf(a, maxSteps), a.Report.Failure == nil, false).File("The story of "+human.Shorten(a.Report.Test, phrase.MaxValue), draw.SequenceColors+draw.SequenceStyle), nil
+	return draw.Sequence(stepsOf(a, maxSteps), a.Report.Failure == nil).File("The story of "+human.Shorten(a.Report.Test, phrase.MaxValue), draw.SequenceColors+draw.SequenceStyle), nil
 }
 
 // readable returns the error of reading the trace.

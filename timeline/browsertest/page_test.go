@@ -166,12 +166,12 @@ func TestZoomsAndMoves(t *testing.T) {
 	span, from := b.number("faultline.view.span"), b.number("faultline.view.from")
 	box := "document.getElementById('canvas').getBoundingClientRect()"
 	x, y := b.number(box+".left + 500"), b.number(box+".top + 200")
-	b.wheel(x, y, 0, -300)
+	b.wheel(x, y, 0, -300, ctrlKey)
 	if s := b.number("faultline.view.span"); s >= span {
 		t.Errorf("the wheel leaves %v ns in view, of %v", s, span)
 	}
 	under := b.number("faultline.view.time(500)")
-	b.wheel(x, y, 0, -300)
+	b.wheel(x, y, 0, -300, ctrlKey)
 	if now := b.number("faultline.view.time(500)"); now < under-1e5 || now > under+1e5 {
 		t.Errorf("the time under the pointer moved from %v to %v", under, now)
 	}
@@ -189,10 +189,13 @@ func TestZoomsAndMoves(t *testing.T) {
 	b.clean()
 }
 
-func (b *tab) wheel(x, y, dx, dy float64) {
+// ctrlKey is a modifier in the protocol of the browser.
+const ctrlKey = 2
+
+func (b *tab) wheel(x, y, dx, dy float64, keys int64) {
 	b.t.Helper()
 	_, err := chromedp.Call(b.ctx, input.DispatchMouseEvent, input.DispatchMouseEventParams{
-		Type: input.DispatchMouseEventTypeMouseWheel, X: x, Y: y, DeltaX: dx + 0.001, DeltaY: dy})
+		Type: input.DispatchMouseEventTypeMouseWheel, X: x, Y: y, DeltaX: dx + 0.001, DeltaY: dy, Modifiers: keys})
 	b.must(err)
 	b.settle()
 }

@@ -40,6 +40,6 @@ func TestServersInOrdinaryGo(t *testing.T) {
 	}
 	b.picture("programs-stall")
 	b.key("f")
-	b.expect(visible, "true")
+	b.expect("faultline.selected === faultline.wrongRow && faultline.trace.kind(faultline.selected)", "op/return")
 	b.clean()
 }

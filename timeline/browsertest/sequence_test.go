@@ -16,7 +16,7 @@ import (
 
 // misplaced is a JavaScript expression for the labels of the diagram that overlap, or that leave it.
 const misplaced = `(() => {
-	const diagram = document.querySelector('.sequence'), frame = diagram.ownerSVGElement.getBoundingClientRect();
+	const diagram = [...document.querySelectorAll('.sequence')].find((e) => e.ownerSVGElement.getBoundingClientRect().width), frame = diagram.ownerSVGElement.getBoundingClientRect();
 	const labels = [...diagram.querySelectorAll('text')].filter((e) => e.textContent).map((e) => [e.textContent, e.getBoundingClientRect()]);
 	const meet = (a, b) => a.left < b.right - 1 && b.left < a.right - 1 && a.top < b.bottom - 1 && b.top < a.bottom - 1;
 	return labels.filter(([, a], i) => a.left < frame.left || a.right > frame.right || a.bottom > frame.bottom ||
@@ -41,9 +41,9 @@ func TestDiagramLeadsToTheTimeline(t *testing.T) {
 	for _, dark := range []bool{false, true} {
 		b := open(t, pageOf(t, a), options{dark: dark})
 		b.expect("document.getElementById('sequence').getBoundingClientRect().top < innerHeight / 3", "true")
-		b.expect("[...document.querySelectorAll('.sequence .name')].map((e) => e.textContent).join().endsWith('n1,goroutine,n1')", "true")
+		b.expect("[...document.querySelector('.sequence').querySelectorAll('.name')].map((e) => e.textContent).join().endsWith('n1,goroutine,n1')", "true")
 		b.expect("getComputedStyle(document.querySelector('.sequence .name')).fill === getComputedStyle(document.body).color", "true")
-		b.click(".sequence .switch .row")
+		b.clickShown(".sequence .switch .row")
 		b.expect(details+".querySelector('mark').textContent", " 170    a.mu.Lock()")
 		b.expect(details+".querySelector('.logs span').textContent", "adding 1")
 		b.picture(fmt.Sprintf("diagram-dark-%v", dark))
@@ -75,7 +75,7 @@ func TestDiagramOfHostileTexts(t *testing.T) {
 			a.Report.Steps = append([]artifact.Step{step}, a.Report.Steps...)
 		}
 		page := open(t, pageOf(t, a), options{})
-		page.click(".sequence .switch .row")
+		page.clickShown(".sequence .switch .row")
 		page.picture(fmt.Sprintf("diagram-hostile-%d", i))
 		picture, err := timeline.SpaceTime(a, 0)
 		if err != nil {

@@ -95,6 +95,7 @@ func New(t *testing.T, kind Kind, opt Options, set *env.Settings) (*Sweep, error
 		Version:         release.Version,
 		Options:         opt.Settings,
 		Env:             set.Used,
+		HasIndex:        c.policy.Failures != TellAndStop && set.OwnSeeds(),
 		RecheckEvidence: c.evidenceOf,
 	}
 	if err := c.chooseFindings(); err != nil {

@@ -43,6 +43,10 @@ type Saved struct {
 	story     []string
 	steps     []artifact.Step
 	exchanges []artifact.Exchange
+	fates     []artifact.Fate
+	pages     []string         // the names of the HTML files
+	shrunk    *artifact.Report // nil if there is no shrunk run
+	reduction string
 }
 
 // OrPrevious returns the artifact that is there after a second attempt to write it: the first one,
@@ -123,20 +127,39 @@ func (rep *Reporter) save(j Job, x *run.Result, f *kernel.Failure, small *shrink
 		a.Report.Shrunk = shrunkReport(small, b.Report)
 	}
 	left.story, left.steps = cmp.Or(b, a).Report.Story, cmp.Or(b, a).Report.Steps
-	left.exchanges = exchangesOf(told)
+	left.exchanges, left.fates = exchangesOf(told), cmp.Or(b, a).Report.Fates
+	if b != nil {
+		left.shrunk, left.reduction = b.Report, small.Reduction()
+	}
 	if rep.Artifacts == "off" {
 		return left
 	}
-	source.AddTo(cmp.Or(b, a).Report.Steps)
+	source.AddTo(cmp.Or(b, a).Report)
 	left.Dir, left.Err = rep.write(j, a, b, x, small)
 	if errors.Is(left.Err, artifact.ErrKept) { // a pass beside the failure
 		left.beside = filepath.Join(rep.root(), keyOf(a.Report).Dir())
 		a.Report.Variant = strings.TrimPrefix(a.Report.Variant+"-pass", "-")
 		left.Dir, left.Err = rep.write(j, a, b, x, small)
 	}
+	left.pages = pagesIn(left.Dir)
 	left.small = left.Dir != "" && small != nil
 	return left
 }
+
+// pagesIn returns the names of the HTML files in a directory, the timeline first.
+func pagesIn(dir string) (names []string) {
+	entries, _ := os.ReadDir(dir) // without a directory there are none
+	for _, e := range entries {
+		if e.Name() == artifact.PageFile {
+			names = slices.Insert(names, 0, e.Name())
+		} else if isPage(e.Name()) {
+			names = append(names, e.Name())
+		}
+	}
+	return names
+}
+
+func isPage(name string) bool { return filepath.Ext(name) == ".html" }
 
 // Writable returns an error if artifacts cannot be written below root, before the failures of a
 // long sweep are lost. It does not try the default directory.
@@ -221,13 +244,17 @@ func (rep *Reporter) write(j Job, a, b *artifact.Artifact, x *run.Result, small 
 	if small != nil && small.Cache != nil {
 		_ = w.File(artifact.ShrinkFile, small.Cache.Lines.Bytes())
 	}
-	rep.Contain("writing the files of the check", func() { writeCheckFiles(w, x) })
+	var links []string
+	if rep.HasIndex {
+		links = append(links, "../"+artifact.IndexFile)
+	}
+	rep.Contain("writing the files of the check", func() { links = append(links, writeCheckFiles(w, x)...) })
 	_ = w.Report(a.Report)
 	// The views come last, so that only they are lost when the disk is full.
 	var lacks error
 	if !j.OmitsViews {
 		lacks = errInternal
-		rep.Contain("drawing the views", func() { lacks = writeViews(w, shown) })
+		rep.Contain("drawing the views", func() { lacks = writeViews(w, shown, links) })
 	}
 	dir, err := w.Commit()
 	switch {
@@ -264,7 +291,7 @@ func shrunkReport(s *shrinker.Result, r *artifact.Report) *artifact.Shrunk {
 }
 
 // writeViews adds the timeline as text and as a page, and the story as a sequence diagram. The error says why one is missing.
-func writeViews(w *artifact.Writer, a *artifact.Artifact) error {
+func writeViews(w *artifact.Writer, a *artifact.Artifact, links []string) error {
 	write := func(name string, data []byte, err error) error {
 		if err != nil {
 			return err
@@ -283,7 +310,7 @@ func writeViews(w *artifact.Writer, a *artifact.Artifact) error {
 	if err = write(artifact.CausesFile, text, err); err != nil {
 		return err
 	}
-	page, err := timeline.Page(a, timeline.PageOptions{})
+	page, err := timeline.Page(a, timeline.PageOptions{Links: links})
 	return write(artifact.PageFile, page, err)
 }
 
@@ -369,15 +396,18 @@ func Expectation(x *run.Result, f *kernel.Failure) *fault.Expect {
 	return e
 }
 
-// writeCheckFiles adds the files of the final check that failed in a run.
-func writeCheckFiles(w *artifact.Writer, x *run.Result) {
+// writeCheckFiles adds the files of the final check that failed in a run, and returns the names of its pages.
+func writeCheckFiles(w *artifact.Writer, x *run.Result) (pages []string) {
 	if x.System == nil {
-		return
+		return nil
 	}
 	files := x.System.Evidence.Files()
 	for _, name := range slices.Sorted(maps.Keys(files)) {
-		_ = w.File(name, files[name])
+		if w.File(name, files[name]) == nil && isPage(name) {
+			pages = append(pages, name)
+		}
 	}
+	return pages
 }
 
 // Story returns what happened in a recorded run, as in report.txt.

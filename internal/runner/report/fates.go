@@ -65,6 +65,9 @@ func faultSteps(x *run.Result, fate run.Fate) (steps []artifact.FateStep, omitte
 	}
 	slices.SortStableFunc(faults, func(a, b fault.Fault) int { return cmp.Compare(distance(a), distance(b)) })
 	for _, f := range faults[:min(len(faults), most)] {
+		if left := x.System.Tally.FaultPhase.Max - time.Duration(timeOf(f)); left > 0 { // the quiet phase cuts a fault short
+			f.For = min(f.For, left)
+		}
 		f.For = f.For.Round(time.Millisecond)
 		text := f.Text()
 		if place, ok := injector.Place(f.ID); ok && len(place.Lines) > 0 {

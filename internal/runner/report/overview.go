@@ -71,6 +71,10 @@ func (e *evidence) addTo(f *artifact.Finding) {
 	message, waits := failure.SplitWaits(e.failure)
 	heading := Heading{Title: f.Title, Replaces: e.replaced}
 	f.Details = strings.Join(append([]string{heading.beyondTitle(message)}, waits...), "\n")
+	if r := e.saved.shrunk; r != nil {
+		f.Shrunk = &artifact.ShrunkRun{Reduction: e.saved.reduction, Details: heading.beyondTitle(r.Failure.Message), Replay: e.saved.shrunkReplay()}
+	}
+	f.Fates, f.Pages = e.saved.fates, e.saved.pages
 	f.Fault, f.Replay = strings.Join(e.faults, ", and then "), e.replay
 	f.Stack = failure.TrimInternalFrames(e.failure.Stack)
 	f.Story, f.Steps, f.Exchanges = e.saved.story, e.saved.steps, e.saved.exchanges
@@ -81,6 +85,22 @@ func (e *evidence) addTo(f *artifact.Finding) {
 	if e.when != "" {
 		f.Title += ", " + e.when
 	}
+}
+
+// addToRelated completes a further failure of a finding.
+func (e *evidence) addToRelated(r *artifact.Related) {
+	r.Story, r.Pages, r.ShrunkReplay = e.saved.story, e.saved.pages, e.saved.shrunkReplay()
+	if e.saved.Dir != "" {
+		r.Artifact = filepath.Base(e.saved.Dir)
+	}
+}
+
+// shrunkReplay returns the command that repeats the shrunk run, or "" if no artifact has such a run.
+func (a *Saved) shrunkReplay() string {
+	if !a.small {
+		return ""
+	}
+	return a.shrunk.Replay.Command
 }
 
 // overview returns all that is known of a search.
@@ -102,6 +122,11 @@ func (rep *Reporter) overview(s *Summary) *artifact.Findings {
 	add := func(f artifact.Finding, isOwn func(evidence) bool) {
 		if i := slices.IndexFunc(rep.evidence, isOwn); i >= 0 {
 			rep.evidence[i].addTo(&f)
+		}
+		for k := range f.Related {
+			if i := slices.IndexFunc(rep.evidence, func(e evidence) bool { return e.replay == f.Related[k].Replay }); i >= 0 {
+				rep.evidence[i].addToRelated(&f.Related[k])
+			}
 		}
 		f.Number = len(all.Findings) + 1
 		all.Findings, all.Recheck = append(all.Findings, f), s.Recheck

@@ -60,8 +60,12 @@ func replayFrom(all *artifact.Findings, dir, relative string) {
 	move := func(command *string) { *command = strings.Replace(*command, before.String(), after.String(), 1) }
 	for i, f := range all.Findings {
 		move(&all.Findings[i].Replay)
+		if f.Shrunk != nil {
+			move(&f.Shrunk.Replay)
+		}
 		for k := range f.Related {
 			move(&f.Related[k].Replay)
+			move(&f.Related[k].ShrunkReplay)
 		}
 	}
 	for i := range all.Warnings {

@@ -17,6 +17,7 @@ import (
 type Reporter struct {
 	Test      gotest.Test
 	Artifacts string             // directory for artifacts, or "off"
+	HasIndex  bool               // the test writes a page with its findings
 	Version   string             // version of faultline
 	Options   []artifact.Setting // options that affect a run
 	Env       []string           // FAULTLINE_ variables that are set, as NAME=value

@@ -47,13 +47,21 @@ func readLineTable() *gosym.Table {
 	return table
 }
 
-// AddTo adds the code of their source lines to steps. The trace names a file only by the end of its path.
-// A step gets no code if several files fit.
-func AddTo(steps []artifact.Step) {
+// AddTo adds the code to the places that the story and the fates of a report name.
+func AddTo(r *artifact.Report) {
 	lineTable := sync.OnceValue(readLineTable)
-	for i, step := range steps {
-		if step.Source != nil {
-			steps[i].Source = sourceAt(step.Source.Place, lineTable)
+	for i := range r.Steps {
+		for _, source := range []**artifact.Source{&r.Steps[i].Source, &r.Steps[i].Sender} {
+			if *source != nil {
+				*source = sourceAt((*source).Place, lineTable)
+			}
+		}
+	}
+	for _, fate := range r.Fates {
+		for i, step := range fate.Steps {
+			if step.Place != "" {
+				fate.Steps[i].Source = sourceAt(step.Place, lineTable)
+			}
 		}
 	}
 }

@@ -79,7 +79,13 @@ const (
 type sequence struct {
 	SVG         // the steps
 	back   SVG  // what lies behind them: lifelines and bands
+	names  SVG  // of the lifelines
 	passed bool // the verdict is good
+
+	inPage   bool    // each step is a button
+	isNarrow bool    // see sequence.squeeze
+	gap      float64 // between the lifelines of a narrow diagram
+
 	lines  []lifeline
 	x      []float64 // of each lifeline
 	since  []float64 // where its current piece began; 0 while its node is down
@@ -88,15 +94,25 @@ type sequence struct {
 	y      float64
 }
 
-// Sequence draws steps. In a page, each step is a button.
-func Sequence(steps []artifact.Step, passed, inPage bool) *SVG {
+// Sequence draws steps as a picture that stands alone.
+func Sequence(steps []artifact.Step, passed bool) *SVG {
+	return drawSequence(steps, sequence{passed: passed}).picture()
+}
+
+// drawSequence draws steps with the settings of an empty diagram.
+func drawSequence(steps []artifact.Step, empty sequence) *sequence {
 	steps = withPartyLifelines(steps)
-	d := &sequence{lines: lifelinesOf(steps), passed: passed, y: margin}
+	d := &empty
+	d.lines, d.y = lifelinesOf(steps), margin
 	clock, implied := clockOf(steps), impliedIn(steps)
 	for _, s := range steps {
 		d.left = max(d.left, 2*margin+charWide*float64(len(clock(s))))
 	}
-	d.spread(steps)
+	if d.isNarrow {
+		d.squeeze()
+	} else {
+		d.spread(steps)
+	}
 	d.heads()
 	for i, s := range steps {
 		if implied(s) {
@@ -104,19 +120,26 @@ func Sequence(steps []artifact.Step, passed, inPage bool) *SVG {
 			d.y += downHigh
 			continue
 		}
-		top, button := d.y, ""
-		if inPage {
-			button = fmt.Sprintf(` data-step="%d" data-event="%d" tabindex="0" role="button"`, i, s.Event)
+		top, class, button := d.y, Safe(string(s.Kind)), ""
+		if d.inPage {
+			button = fmt.Sprintf(` data-step="%d" data-event="%d" data-record="%d" tabindex="0" role="button"`, i, s.Event, s.Record)
 		}
-		d.Printf(`<g class="step %s flow%d"%s>`, Safe(string(s.Kind)), (max(s.Flow, 0)+flowColors-1)%flowColors+min(s.Flow, 1), button)
+		if s.IsWrong {
+			class += " wrong"
+		}
+		d.Printf(`<g class="step %s flow%d"%s>`, class, (max(s.Flow, 0)+flowColors-1)%flowColors+min(s.Flow, 1), button)
 		d.Text(d.left-margin, d.step(s)+4, "time", "end", clock(s))
-		if inPage {
+		if d.inPage {
 			d.Rect(1, top, float64(d.Width)-2, d.y-top, "row", "")
 		}
 		d.Printf(`</g>`)
 	}
+	return d
+}
+
+func (d *sequence) picture() *SVG {
 	out := &SVG{Width: d.Width, Height: int(d.y + margin)}
-	out.Printf(`<g class="sequence">`+"\n%s%s</g>", d.back.String(), d.String())
+	out.Printf(`<g class="sequence">`+"\n%s%s%s</g>", d.back.String(), d.names.String(), d.String())
 	return out
 }
 
@@ -182,15 +205,20 @@ func headWide(l lifeline) float64 {
 func (d *sequence) heads() {
 	bottom := d.y
 	for i, l := range d.lines {
-		title := l.title()
+		title, wide := l.title(), headWide(l)
+		classes := []string{"name", "name", "aside"}
+		if d.isNarrow {
+			title, wide = d.squeezed(title), min(wide, d.gap-2)
+			classes = slices.Repeat(classes[:1], len(title))
+		}
 		high := headHigh + lineHigh*float64(len(title)-1)
-		d.Printf(`<rect x="%s" y="%s" width="%s" height="%s" rx="6" class="head"/>`, Coord(d.x[i]-headWide(l)/2), Coord(d.y), Coord(headWide(l)), Coord(high))
+		d.names.Printf(`<rect x="%s" y="%s" width="%s" height="%s" rx="6" class="head"/>`, Coord(d.x[i]-wide/2), Coord(d.y), Coord(wide), Coord(high))
 		for k, line := range title {
-			d.Text(d.x[i], d.y+headHigh/2+4+lineHigh*float64(k), []string{"name", "name", "aside"}[k], "middle", line)
+			d.names.Text(d.x[i], d.y+headHigh/2+4+lineHigh*float64(k), classes[k], "middle", line)
 		}
 		d.since, d.paused, bottom = append(d.since, d.y+high), append(d.paused, 0), max(bottom, d.y+high+10)
 	}
-	d.y = bottom
+	d.y, d.names.Height = bottom, int(bottom)-8
 }
 
 // step draws a step below the others, and returns the height at which it happens.
@@ -213,6 +241,9 @@ func (d *sequence) step(s artifact.Step) float64 {
 // write draws a text that begins at x, in as many lines as it takes to stay left of right. A backing hides
 // the lifelines behind it.
 func (d *sequence) write(x, right float64, class, text string, backed bool) {
+	if d.isNarrow && backed {
+		x, right = d.startOf(text, x), float64(d.Width)-margin
+	}
 	for paragraph := range strings.SplitSeq(text, "\n") {
 		if paragraph == "" {
 			continue
@@ -257,6 +288,10 @@ func (d *sequence) arrow(s artifact.Step, from, to int) float64 {
 		return left
 	}
 	d.y += 4
+	if s.IsWrong {
+		const text = "the wrong response:"
+		d.write(start(text), right, "note bad", text, true)
+	}
 	d.write(start(marked(s, s.Text)), right, "label", marked(s, s.Text), true)
 	d.write(start(codeOf(s)), right, "code", codeOf(s), true)
 	if d.y += 4; s.Lost {
@@ -377,6 +412,7 @@ const SequenceStyle = `
 .sequence .bad,.sequence .crash .label,.sequence .undone{fill:var(--failure)}.sequence .undone{text-decoration:line-through}
 .sequence .band{fill:var(--wash)}.sequence .fault .band,.sequence .pause{fill:var(--fault-wash);stroke:var(--disk)}.sequence .step.switch{--flow:var(--disk)}
 .sequence .verdict .band{fill:var(--failure-wash);stroke:var(--failure)}.sequence .verdict .good{fill:var(--wash);stroke:var(--passed)}
-.sequence .missing .band{fill:none;stroke:var(--failure);stroke-dasharray:5 4}
+.sequence .step.wrong{--flow:var(--failure)}.sequence .wrong .arrow{stroke-width:3}.sequence .wrong .label{fill:var(--failure);font-weight:700}
+.sequence .missing .band{fill:none;stroke:var(--faint);stroke-dasharray:5 4}
 .sequence .fault .note,.sequence .verdict .note{fill:var(--ink)}
 `

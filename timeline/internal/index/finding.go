@@ -1,6 +1,7 @@
 package index
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"net/url"
@@ -19,24 +20,60 @@ func (p *page) finding(f *artifact.Finding) {
 		p.printf("<span>trigger: %s</span>", f.Trigger)
 	}
 	p.printf(`<a class="up" href="#top">All findings</a></div><h2>%s</h2>`+"\n", f.Title)
-	p.text("details", f.Details)
+	summary := draw.Summary{Fates: f.Fates, ID: fmt.Sprint("finding-", f.Number)}
+	details, replay := f.Details, f.Replay
+	if s := f.Shrunk; s != nil {
+		details, replay = s.Details, cmp.Or(s.Replay, replay)
+		p.printf(`<p class="quiet">This is the shrunk run, which has %s.</p>`, s.Reduction)
+	}
+	if p.WriteString(summary.HTML()); len(f.Fates) == 0 {
+		p.text("details", details)
+	}
 	if f.Fault != "" {
 		p.printf(`<p class="quiet">In this run, %s.</p>`, f.Fault)
 	}
 	p.text("advice", f.Advice)
+	p.replay(f, replay)
 	p.printf(`<div class="sources">`)
 	for _, l := range f.Locations {
 		p.location(l)
 	}
 	p.printf("</div>\n")
-	p.tabs(f)
-	p.command("Replay", f.Replay)
-	if f.Artifact != "" {
-		p.printf(`<p class="quiet">The <a href="./%s/%s">timeline</a> has every event of this run, and the logs.</p>`,
-			url.PathEscape(f.Artifact), artifact.PageFile)
+	p.tabs(f, summary)
+	if replay != f.Replay {
+		p.command("The original run", f.Replay)
 	}
 	p.related(f.Related)
 	p.printf("</article>\n")
+}
+
+// replay writes the command that repeats the run that a finding shows, and the links to the pages of that run.
+func (p *page) replay(f *artifact.Finding, command string) {
+	label := "Replay"
+	if f.Shrunk != nil && f.Shrunk.Replay == "" { // no artifact has its schedule
+		label = "The original run"
+	}
+	p.command(label, command)
+	p.links(f.Artifact, f.Pages)
+}
+
+// links writes the links to the pages of an artifact.
+func (p *page) links(dir string, pages []string) {
+	if dir == "" {
+		return
+	}
+	p.printf(`<p class="links">`)
+	for _, name := range pages {
+		text := name
+		if name == artifact.PageFile {
+			text = "Timeline, with every event and the logs"
+		}
+		p.printf(`<a href="./%s/%s">%s</a>`, url.PathEscape(dir), url.PathEscape(name), text)
+	}
+	p.printf("</p>\n")
+	if !slices.Contains(pages, artifact.PageFile) {
+		p.printf(`<p class="quiet">The run is long. <code>faultline render</code> draws its timeline from the directory %s.</p>`, dir)
+	}
 }
 
 // location writes a source line among its neighbors.
@@ -73,7 +110,7 @@ func unindented(lines []string) []string {
 }
 
 // tabs writes the views of a run. They are radio buttons, so they work without a script.
-func (p *page) tabs(f *artifact.Finding) {
+func (p *page) tabs(f *artifact.Finding, summary draw.Summary) {
 	checked := markup(" checked")
 	tab := func(label string, write func()) {
 		p.printf(`<label><input type="radio" name="view-%d"%s>%s</label><section>`, f.Number, checked, label)
@@ -87,9 +124,12 @@ func (p *page) tabs(f *artifact.Finding) {
 		if verdict := &steps[len(steps)-1]; draw.OnlyRepeats(*verdict) { // the heading has the message
 			verdict.Text, verdict.Note = "the client sees the failure: "+f.Harm, ""
 		}
-		diagram := draw.Sequence(steps, false, false)
-		svg := diagram.Inline(fmt.Sprint("diagram-", f.Number), "img", "The story as a sequence diagram")
-		tab("Diagram", func() { p.WriteString(svg) })
+		tab("Diagram", func() {
+			p.WriteString(draw.Diagram(steps, false))
+			for i, step := range steps {
+				p.printf(`<div popover id="%s-step-%d">%s</div>`+"\n", summary.ID, i, markup(summary.Details(step)))
+			}
+		})
 	}
 	if len(f.Story) > 0 {
 		tab("Story", func() { p.text("story", strings.Join(f.Story, "\n")) })
@@ -110,7 +150,11 @@ func (p *page) related(list []artifact.Related) {
 	}
 	for _, r := range list {
 		p.printf(`<details><summary>%s <span class="quiet">in %s</span></summary>`, r.Title, human.Plural(r.Runs, "run"))
-		p.command("Replay", r.Replay)
+		p.command("Replay", cmp.Or(r.ShrunkReplay, r.Replay))
+		p.links(r.Artifact, r.Pages)
+		if p.text("story", strings.Join(r.Story, "\n")); len(r.Story) == 0 {
+			p.printf(`<p class="quiet">These runs were only counted. The replay writes a story and a timeline.</p>`)
+		}
 		p.printf("</details>\n")
 	}
 }

@@ -39,10 +39,10 @@ func (p *page) printf(format string, args ...any) {
 	fmt.Fprintf(&p.Buffer, format, escaped...)
 }
 
-// Page returns the page. It loads nothing, and only its buttons for copying need a script.
+// Page returns the page. It loads nothing, and only its buttons for copying and the details of steps need a script.
 func Page(all *artifact.Findings) []byte {
 	// A browser hashes a script with LF, even if git has checked it out with CRLF.
-	css, js := strings.ReplaceAll(style, "\r", "")+draw.SequenceStyle, strings.ReplaceAll(script, "\r", "")
+	css, js := strings.ReplaceAll(style, "\r", "")+draw.PageStyle, strings.ReplaceAll(script, "\r", "")
 	p := &page{}
 	p.printf(`<!doctype html>
 <html lang="en">

@@ -1,6 +1,7 @@
 package index
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/hmdsefi/faultline/artifact"
@@ -34,12 +35,31 @@ func (p *page) callSites(sites []artifact.CallSite) {
 	p.printf(`<details><summary>The faults at each call site</summary><table class="sites">`)
 	p.printf("<tr><th>node<th>call<th>failed<th>no new failure<th>did not fire<th>not tried\n")
 	for _, s := range sites {
-		p.printf(`<tr><td>%s<td><code>%s</code><td class="failed">%s`, s.Node, s.Call, strings.Join(s.Failed, ", "))
-		for _, faults := range [][]string{s.Passed, s.Missed, s.Left} {
-			p.printf("<td>%s", strings.Join(faults, ", "))
+		p.printf(`<tr><td>%s<td><code>%s</code>`, s.Node, s.Call)
+		for i, faults := range columnsOf(s) {
+			p.printf(`<td class="%s">%s`, []string{"failed", "", "", ""}[i], strings.Join(faults, ", "))
 		}
 	}
 	p.printf("</table></details>\n")
+}
+
+// columnsOf puts each fault of a call site into one column: that of its worst result. A fault has several runs there, so
+// its name says if some of them are left.
+func columnsOf(s artifact.CallSite) (columns [4][]string) {
+	isListed := map[string]bool{}
+	for i, faults := range [][]string{s.Failed, s.Passed, s.Missed, s.Left} {
+		for _, name := range faults {
+			switch {
+			case isListed[name]:
+			case i < len(columns)-1 && slices.Contains(s.Left, name):
+				columns[i] = append(columns[i], name+" (runs left)")
+			default:
+				columns[i] = append(columns[i], name)
+			}
+			isListed[name] = true
+		}
+	}
+	return columns
 }
 
 func (p *page) remarks(heading, class string, list []artifact.Remark) {

@@ -154,6 +154,29 @@ func TopOperations(a *artifact.Artifact, n int) []int {
 	return out
 }
 
+// Witness returns the operation that has made a history wrong: the last to return of those that a final check names.
+// It returns nil if the check names none.
+func Witness(a *artifact.Artifact) (witness *history.Operation) {
+	f := a.Report.Failure
+	if f == nil || f.Kind != "final" {
+		return nil
+	}
+	for i := range a.Operations {
+		op := &a.Operations[i]
+		if op.Done() && (witness == nil || op.Return.Event > witness.Return.Event) && isBlamed(a.Report, op) {
+			witness = op
+		}
+	}
+	return witness
+}
+
+func isBlamed(r *artifact.Report, op *history.Operation) bool {
+	if len(r.Fates) > 0 {
+		return slices.Contains(r.Fates[0].Operations, op.ID)
+	}
+	return strings.Contains(r.Failure.Message, op.String())
+}
+
 // IsLate reports whether a failure was found by looking at the whole run, so
 // that its event is only the last one.
 func IsLate(f *artifact.Failure) bool {

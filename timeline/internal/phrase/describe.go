@@ -243,3 +243,11 @@ func Number(r *kernel.Record, key string) int {
 	a, _ := r.Get(key)
 	return int(a.Num)
 }
+
+// RoleChange describes the change of a role without its node, such as "becomes leader".
+func RoleChange(c fact.RoleChange) string {
+	if c.Has {
+		return "becomes " + Shown(c.Role)
+	}
+	return "is no longer " + Shown(c.Role)
+}

@@ -87,7 +87,7 @@ func (cur *cursor) add(r *kernel.Record, kind artifact.StepKind, role role, text
 // newEntry returns the next entry of the current flow.
 func (cur *cursor) newEntry(r *kernel.Record, kind artifact.StepKind, role role, text string) *entry {
 	cur.added++
-	e := &entry{Step: artifact.Step{Kind: kind, Time: artifact.Duration(r.Time), Event: r.Event, Node: phrase.Shown(r.Node), Text: text},
+	e := &entry{Step: artifact.Step{Kind: kind, Time: artifact.Duration(r.Time), Event: r.Event, Record: r.Index, Node: phrase.Shown(r.Node), Text: text},
 		order: cur.added, role: role, flow: cur.now.flow, named: mention.Shares(cur.values, text)}
 	e.goroutine, e.byHandler, e.serves = cur.now.goroutine, cur.now.byHandler, cur.now.serves
 	e.topic, e.began, e.background = text, e.Time, cur.inBackground(r.Node)

@@ -19,14 +19,9 @@ type roleChange struct {
 func (cur *cursor) readRoles(r *kernel.Record) {
 	changes, _ := fact.Roles.Of(r)
 	for _, c := range changes {
-		name := phrase.Shown(c.Role)
-		text := "becomes " + name
-		if !c.Has {
-			text = "is no longer " + name
-		}
-		e := cur.add(&kernel.Record{Time: r.Time, Event: r.Event, Node: c.Node}, artifact.StepAction, attached, text)
+		e := cur.add(&kernel.Record{Index: r.Index, Time: r.Time, Event: r.Event, Node: c.Node}, artifact.StepAction, attached, phrase.RoleChange(c))
 		e.flow, e.named = nil, false
-		cur.roles = append(cur.roles, roleChange{entry: e, name: name, has: c.Has, byCrash: cur.node(c.Node).down != nil})
+		cur.roles = append(cur.roles, roleChange{entry: e, name: phrase.Shown(c.Role), has: c.Has, byCrash: cur.node(c.Node).down != nil})
 	}
 }
 

@@ -269,7 +269,7 @@ func (rd *trafficReader) deliver(r *kernel.Record, e *entry) {
 		e.note("arrives " + rounded(took).String() + " later")
 	default: // what the receiver has done meanwhile matters
 		rd.added++
-		e.Time, e.Event, e.order = artifact.Duration(r.Time), r.Event, rd.added
+		e.Time, e.Event, e.Record, e.order = artifact.Duration(r.Time), r.Event, r.Index, rd.added
 		e.note("sent " + rounded(took).String() + " earlier")
 		e.struck(cmp.Or(e.slowedBy, rd.faults.slowing(e.Node, e.To)))
 	}

@@ -8,10 +8,12 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/history"
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/kernel/fact"
 	"github.com/hmdsefi/faultline/timeline/internal/draw"
+	"github.com/hmdsefi/faultline/timeline/internal/mention"
 	"github.com/hmdsefi/faultline/timeline/internal/phrase"
 )
 
@@ -26,6 +28,7 @@ func (nr *narrator) steps(chosen []*entry, summaries []artifact.Step) []artifact
 	}
 	nr.nameGoroutines(chosen)
 	nr.nameLostKeys(chosen)
+	nr.markWrongResponse(chosen)
 	numberExchanges(chosen)
 	steps := slices.Concat(nr.comparisonSummaries(), summaries, nr.omissions())
 	flows := map[*flow]int{nil: 0}
@@ -35,10 +38,27 @@ func (nr *narrator) steps(chosen []*entry, summaries []artifact.Step) []artifact
 		}
 	}
 	for _, e := range chosen {
-		e.Flow = flows[e.flow]
+		if e.Flow = flows[e.flow]; e.Source == nil && e.To != "" && len(e.lines) > 0 {
+			e.Sender = &artifact.Source{Place: phrase.Shown(e.lines[0])}
+		}
 		steps = append(steps, e.Step)
 	}
 	return steps
+}
+
+// markWrongResponse marks the last response to the operation that a check has blamed, if that operation has succeeded.
+func (nr *narrator) markWrongResponse(chosen []*entry) {
+	op := mention.Witness(nr.a)
+	if op == nil || op.Status != history.OK {
+		return
+	}
+	for _, e := range slices.Backward(chosen) {
+		isToClient := e.Kind == artifact.StepResponse && e.To == phrase.Shown(op.Process)
+		if isDuring := e.Event > op.Invoke.Event && e.Event <= op.Return.Event; isToClient && isDuring && e.flow != nil && e.flow.about {
+			e.IsWrong = true
+			return
+		}
+	}
 }
 
 // showLines says where the steps of a scenario's servers come from.

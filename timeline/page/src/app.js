@@ -12,6 +12,8 @@ import { at, span } from "./time.js";
 import { lowerBound } from "./trace.js";
 import { View } from "./view.js";
 
+const openingSteps = 24; // events of the slice that are in view at first
+
 // App is what the parts of the page share: the trace, the view, what is
 // selected, what is searched.
 export class App {
@@ -85,7 +87,7 @@ export class App {
     if (lane < 0 || !layout.scrolls || lane >= this.trace.nodes.length) return;
     const top = layout.top(lane);
     if (top < layout.lanesTop) layout.scrollBy(top - layout.lanesTop);
-    else if (top + layout.laneHeight > layout.height) layout.scrollBy(top + layout.laneHeight - layout.height + 8);
+    else if (top + layout.lanes[lane].height > layout.height) layout.scrollBy(top + layout.lanes[lane].height - layout.height + 8);
   }
 
   // firstOf returns the record that stands for an event: the one that says
@@ -159,11 +161,21 @@ export class App {
     this.changed();
   }
 
-  toFailure() {
-    const { trace, view } = this;
-    if (trace.failureRow < 0) return;
-    this.select(trace.failureRow, { still: true });
-    view.reveal(trace.time[trace.failureRow]);
+  // wrongRow is where the run goes wrong: the return of the operation that a later check has blamed, or else the failure.
+  get wrongRow() {
+    const { trace } = this;
+    const row = trace.head.wrong ? trace.rowOf(trace.head.wrong) : -1;
+    return row >= 0 ? row : trace.failureRow;
+  }
+
+  toFailure({ still = false } = {}) {
+    if (this.wrongRow >= 0) this.select(this.wrongRow, { still });
+  }
+
+  // showOpening has in view what the page shows at first.
+  showOpening() {
+    if (this.about.size) this.showAbout();
+    else this.showSlice(openingSteps);
   }
 
   // showSlice has the end of the causal slice in view, as much of it as can

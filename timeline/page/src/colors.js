@@ -14,14 +14,27 @@ export function readColors() {
   return out;
 }
 
-// theme follows the system until the button says otherwise.
+const themeKey = "faultline-theme";
+
+function withStorage(use) {
+  try {
+    return use(sessionStorage);
+  } catch {
+    return null; // a browser may give a file no storage
+  }
+}
+
+// theme follows the system until the button says otherwise. A reload keeps that choice.
 export function startTheme(button, changed) {
   const system = matchMedia("(prefers-color-scheme: dark)");
   const root = document.documentElement;
   const isDark = () => (root.dataset.theme ? root.dataset.theme === "dark" : system.matches);
   const label = () => (button.textContent = isDark() ? "Light" : "Dark");
+  const stored = withStorage((storage) => storage.getItem(themeKey));
+  if (stored) root.dataset.theme = stored;
   button.addEventListener("click", () => {
     root.dataset.theme = isDark() ? "light" : "dark";
+    withStorage((storage) => storage.setItem(themeKey, root.dataset.theme));
     label();
     changed();
   });

@@ -108,12 +108,11 @@ export function drawGutter({ ctx, layout, trace, colors, height, app }) {
     ctx.fillStyle = colors.quiet;
     ctx.fillText(g.name, 12, g.top - layout.scroll + 13);
   }
-  const size = Math.min(13, layout.laneHeight - 3);
   const failed = trace.head.failure?.node;
   trace.nodes.forEach((n, i) => {
     const y = layout.line(i);
     if (y < layout.lanesTop - 20 || y > height + 20) return;
-    ctx.font = font(size, n.name === failed ? "600" : "500");
+    ctx.font = font(Math.min(13, layout.lanes[i].height - 4), n.name === failed ? "600" : "500");
     const chosen = app.selected >= 0 && trace.node[app.selected] === i + 1;
     label(ctx, n.name, 20, y, gutter - 32, n.name === failed ? colors.failure : chosen ? colors.accent : colors.ink);
   });

@@ -69,7 +69,7 @@ export function drawStates({ ctx, layout, trace, colors, width, height, view }) 
   ctx.textAlign = "left";
   ctx.textBaseline = "middle";
   for (const [node, doing, boot, from, until, lost] of trace.head.states) {
-    if (until < view.from || from > view.to) continue;
+    if (until < view.from || from > view.to || doing === 3) continue; // a program that has exited has no line
     const y = layout.line(node);
     if (y < layout.lanesTop - 40 || y > height + 40) continue;
     const x1 = Math.max(view.x(from), gutter);

@@ -4,6 +4,7 @@ import { drawMessages } from "./draw-messages.js";
 import { drawOperations } from "./draw-operations.js";
 import { drawDensity, drawMarks, mostMarks } from "./draw-marks.js";
 import { drawFailure, drawMeasure, drawSelection } from "./draw-selection.js";
+import { drawRoles } from "./roles.js";
 import { gutter } from "./layout.js";
 
 // draw paints the whole timeline.
@@ -18,7 +19,7 @@ export function draw(app) {
   }
   view.left = gutter;
   view.width = Math.max(1, width - gutter - 12);
-  if (layout.height !== height) layout.fit(height);
+  if (!app.isDragged) layout.fit(height, app.ops.tracksBetween(view.from, view.to));
   const ctx = canvas.getContext("2d", { alpha: false });
   ctx.setTransform(ratio, 0, 0, ratio, 0, 0);
   ctx.fillStyle = colors.raised;
@@ -34,6 +35,7 @@ export function draw(app) {
   drawLanes(scene);
   drawCuts(scene);
   drawStates(scene);
+  drawRoles(scene);
   if (!scene.each) drawDensity(scene);
   drawOperations(scene);
   drawMessages(scene);

@@ -8,7 +8,8 @@ export function startKeys(app, actions) {
       return;
     }
     const arrow = event.key.startsWith("Arrow");
-    if (arrow && target.closest('[role="tablist"], pre, .scroll, [role="tabpanel"]')) return;
+    const scrollsPanel = /Up|Down/.test(event.key) && target.closest('[role="tabpanel"]');
+    if (arrow && (scrollsPanel || target.closest('[role="tablist"], pre, .scroll, #sequence'))) return;
     const action = actions[(event.shiftKey && (arrow || /^[a-z]$/i.test(event.key)) ? "shift+" : "") + (event.key.length === 1 ? event.key.toLowerCase() : event.key)];
     if (!action) return;
     event.preventDefault();

@@ -1,10 +1,13 @@
-export const gutter = 104; // width of the column of names
+export const gutter = 132; // width of the column of names
 const axisHeight = 26;
 const faultRow = 15;
 const maxFaultRows = 7;
 const groupHeight = 22;
 const roomiest = 80;
 const tightest = 15;
+const trackHeight = 15; // of an operation
+const belowTracks = 12; // on the lane of a client
+const aboveTracks = 16;
 
 // Layout places tracks and lanes from top to bottom.
 export class Layout {
@@ -12,31 +15,36 @@ export class Layout {
     this.trace = trace;
     this.rows = packFaults(trace);
     this.scroll = 0;
-    this.lanes = trace.nodes.map(() => ({ top: 0, height: 0 }));
+    this.lanes = trace.nodes.map(() => ({ top: 0, height: 0, line: 0 }));
   }
 
   // ideal is the height at which all lanes are roomy.
   get ideal() {
-    return axisHeight + 10 + Math.max(1, this.rows.count) * faultRow + groupsOf(this.trace.nodes).length * groupHeight + this.lanes.length * roomiest + 16;
+    return axisHeight + 10 + Math.max(1, this.rows.count) * faultRow + groupsOf(this.trace.nodes).length * groupHeight +
+      this.trace.nodes.reduce((sum, n) => sum + (n.client ? roomiest / 2 : roomiest), 0) + roomiest;
   }
 
-  // fit gives each lane its place in a canvas of some height.
-  fit(height) {
-    const { nodes } = this.trace;
+  // fit gives each lane its place in a canvas of some height. tracks says how many operations overlap on each lane in
+  // the view. A client without any gets a thin lane, so that the others have room.
+  fit(height, tracks) {
+    const { nodes, ops } = this.trace;
     const groups = groupsOf(nodes);
     this.axis = axisHeight;
     this.faultsTop = axisHeight + 4;
     this.faultRow = faultRow;
     this.lanesTop = this.faultsTop + Math.max(1, this.rows.count) * faultRow + 6;
-    const free = height - this.lanesTop - groups.length * groupHeight - 8;
-    const size = Math.max(tightest, Math.min(roomiest, free / Math.max(1, nodes.length)));
+    const wanted = nodes.map((n, i) => (tracks[i] ? aboveTracks + tracks[i] * trackHeight + belowTracks : n.client && ops.length ? tightest : 0));
+    const others = wanted.filter((h) => !h).length;
+    const free = height - this.lanesTop - groups.length * groupHeight - 8 - wanted.reduce((a, b) => a + b, 0);
+    const size = Math.max(others > 9 ? tightest : 44, Math.min(roomiest, free / Math.max(1, others)));
     let y = this.lanesTop;
     this.groups = groups.map(([name, from, to]) => {
       const group = { name, top: y };
       y += groupHeight;
       for (let i = from; i < to; i++) {
-        this.lanes[i] = { top: y, height: size };
-        y += size;
+        const own = wanted[i] || size;
+        this.lanes[i] = { top: y, height: own, line: tracks[i] ? own - belowTracks : own * 0.56 };
+        y += own;
       }
       return group;
     });
@@ -46,14 +54,20 @@ export class Layout {
     this.scrollBy(0);
   }
 
+  // scrollBy reports whether the lanes have moved.
   scrollBy(pixels) {
+    const before = this.scroll;
     this.scroll = Math.min(Math.max(this.scroll + pixels, 0), Math.max(0, this.total - this.height));
+    return this.scroll !== before;
   }
+
+  // track returns the top and the height of the bars on a track of a lane.
+  track(lane, n) { return [this.line(lane) - (n + 1) * trackHeight - 1, trackHeight - 2]; }
 
   get scrolls() { return this.total > this.height; }
   top(lane) { return this.lanes[lane].top - this.scroll; }
   // line is where a node's line of life is, and its messages begin and end.
-  line(lane) { return this.lanes[lane].top - this.scroll + this.lanes[lane].height * 0.56; }
+  line(lane) { return this.lanes[lane].top - this.scroll + this.lanes[lane].line; }
   laneAt(y) {
     if (y < this.lanesTop) return -1;
     return this.lanes.findIndex((l) => y >= l.top - this.scroll && y < l.top - this.scroll + l.height);

@@ -2,7 +2,7 @@ import { App } from "./app.js";
 import { startCopy } from "./clipboard.js";
 import { readColors, startTheme } from "./colors.js";
 import { $ } from "./dom.js";
-import { readFragment } from "./fragment.js";
+import { fragmentOf, readFragment } from "./fragment.js";
 import { startKeys } from "./keys.js";
 import { Minimap } from "./minimap.js";
 import { EventsPanel } from "./panel-events.js";
@@ -15,8 +15,6 @@ import { drawSigns } from "./signs.js";
 import { startSteps } from "./steps.js";
 import { startTabs } from "./tabs.js";
 import { Trace } from "./trace.js";
-
-const openingSteps = 24; // events of the slice that are in view at first
 
 startCopy($("copy"), $("command"));
 let app = null;
@@ -37,23 +35,25 @@ async function start() {
   app.minimap = new Minimap(app, $("minimap"));
   $("loading").hidden = true;
   $("work").hidden = false;
-  const tabs = startTabs(app);
+  const tabs = (app.tabs = startTabs(app));
   const events = new EventsPanel(app, $("panel-events"));
   app.parts.push(() => {
     if (tabs.current === "record") recordPanel(app, $("panel-record"));
     if (tabs.current === "nodes") nodesPanel(app, $("panel-nodes"));
     if (tabs.current === "events") events.draw();
     if (tabs.current === "logs") logsPanel(app, $("panel-logs"));
+    $("measure").setAttribute("aria-pressed", String(app.mark >= 0));
   });
   const actions = actionsOf(app);
   startKeys(app, actions);
   startButtons(app, actions);
   startPointer(app, app.canvas, $("tip"));
-  startSteps(app, tabs.show);
+  startSteps(app);
   resize(app);
   new ResizeObserver(() => resize(app)).observe(document.body);
   startPrinting(app);
   open(app);
+  addEventListener("hashchange", () => readFragment().any && open(app));
   app.firstDrawn = performance.now();
   globalThis.faultline = app; // for tests, and for the console
 }
@@ -62,25 +62,25 @@ async function start() {
 function open(app) {
   const asked = readFragment();
   const { trace, view } = app;
-  const row = (place) => (place !== undefined && place >= head(app) && place < head(app) + trace.rows ? place - head(app) : -1);
-  app.selected = asked.any ? row(asked.record) : trace.failureRow;
+  const row = (place) => (place >= trace.head.skipped && place < trace.head.skipped + trace.rows ? place - trace.head.skipped : -1);
+  app.selected = asked.any ? row(asked.record) : app.wrongRow;
   app.mark = row(asked.mark);
-  if (asked.all) toggleAll(app);
-  if (asked.query) {
+  if (asked.all !== app.showAll) toggleAll(app);
+  if (asked.query !== (app.hits?.query ?? "")) {
     $("query").value = asked.query;
     find(app);
   }
-  if (asked.from !== undefined && asked.to > asked.from) view.show(asked.from, asked.to);
-  else if (app.about.size) app.showAbout();
-  else app.showSlice(openingSteps);
-  for (const part of app.parts) part();
+  if (asked.to > asked.from) view.show(asked.from, asked.to);
+  else app.showOpening();
+  if (app.selected >= 0 && !(asked.to > asked.from) && asked.any) view.reveal(trace.time[app.selected]);
+  app.tabs.show(asked.tab);
   app.paint();
+  if (asked.any) $("timeline-title").scrollIntoView();
+  else app.opening = fragmentOf(app);
 }
 
-const head = (app) => app.trace.head.skipped;
-
 function resize(app) {
-  const height = Math.round(Math.min(Math.max(innerHeight * 0.72, 380), Math.max(app.layout.ideal, 430)));
+  const height = Math.round(Math.min(Math.max(innerHeight * 0.8, 380), Math.max(app.layout.ideal, 430)));
   app.canvas.style.height = `${height}px`;
   $("side").style.height = innerWidth > 1080 ? `${height + 44 + 30}px` : "";
   app.changed();
@@ -96,7 +96,6 @@ function toggleAll(app) {
 
 function measure(app) {
   app.mark = app.mark >= 0 ? -1 : app.selected;
-  $("measure").setAttribute("aria-pressed", String(app.mark >= 0));
   for (const part of app.parts) part();
   app.changed();
 }
@@ -105,6 +104,7 @@ function find(app) {
   app.search($("query").value.trim());
   const n = app.hits?.rows.length;
   $("hits").textContent = app.hits ? (n === 1 ? "1 match" : `${n.toLocaleString("en")} matches`) : "";
+  $("unsearched").hidden = !app.hits;
 }
 
 function actionsOf(app) {
@@ -113,10 +113,10 @@ function actionsOf(app) {
   return {
     ArrowRight: () => app.step(1), ArrowLeft: () => app.step(-1),
     "shift+ArrowRight": () => view.pan(view.width / 5), "shift+ArrowLeft": () => view.pan(-view.width / 5),
-    ArrowDown: () => { app.layout.scrollBy(60); app.changed(); }, ArrowUp: () => { app.layout.scrollBy(-60); app.changed(); },
+    ArrowDown: () => scroll(app, 60), ArrowUp: () => scroll(app, -60),
     j: () => app.stepOnNode(1), k: () => app.stepOnNode(-1),
     c: () => follow(chain), e: () => follow(consequences),
-    f: () => app.toFailure(),
+    f: () => app.toFailure(), o: () => { app.showOpening(); app.toFailure({ still: true }); },
     g: () => app.stepFault(1), "shift+g": () => app.stepFault(-1),
     n: () => app.hits && app.stepIn(app.hits.rows, 1), "shift+n": () => app.hits && app.stepIn(app.hits.rows, -1),
     "+": () => view.zoom(0.5, focus(app)), "=": () => view.zoom(0.5, focus(app)), "-": () => view.zoom(2, focus(app)),
@@ -127,6 +127,12 @@ function actionsOf(app) {
     Escape: () => app.letGo(),
     clear: () => { $("query").value = ""; find(app); app.canvas.focus(); },
   };
+}
+
+// scroll moves the lanes, or the page if they are at their end.
+function scroll(app, pixels) {
+  if (app.layout.scrollBy(pixels)) app.changed();
+  else scrollBy(0, pixels);
 }
 
 // focus is where keys zoom: at the selected record if it is in view.
@@ -141,7 +147,7 @@ function help(app) {
 }
 
 function startButtons(app, actions) {
-  const buttons = { "to-failure": "f", "prev-fault": "shift+g", "next-fault": "g", "prev-event": "ArrowLeft", "next-event": "ArrowRight", "next-own": "j", "zoom-in": "+", "zoom-out": "-", fit: "0", "fit-slice": "s", all: "a", measure: "m", "next-hit": "n", "prev-hit": "shift+n", help: "?" };
+  const buttons = { "to-failure": "f", "to-opening": "o", "prev-fault": "shift+g", "next-fault": "g", "prev-event": "ArrowLeft", "next-event": "ArrowRight", "next-own": "j", "zoom-in": "+", "zoom-out": "-", fit: "0", "fit-slice": "s", all: "a", measure: "m", "next-hit": "n", "prev-hit": "shift+n", help: "?" };
   for (const [id, key] of Object.entries(buttons)) $(id).addEventListener("click", () => actions[key]());
   if (app.trace.failureRow < 0) $("to-failure").disabled = true;
   let typing = 0;

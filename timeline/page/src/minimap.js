@@ -15,7 +15,6 @@ export class Minimap {
     canvas.addEventListener("pointermove", (event) => { if (held) move(event); });
     canvas.addEventListener("pointerup", () => (held = false));
     canvas.addEventListener("pointercancel", () => (held = false));
-    canvas.addEventListener("wheel", (event) => { event.preventDefault(); app.view.zoom(Math.exp(event.deltaY * 0.0015)); }, { passive: false });
   }
 
   get width() { return Math.max(1, this.canvas.clientWidth - gutter - 12); }

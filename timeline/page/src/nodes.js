@@ -1,7 +1,7 @@
 import { clock, report } from "./classes.js";
 import { lowerBound } from "./trace.js";
 
-const doings = ["up", "down", "paused"];
+const doings = ["up", "down", "paused", "exited"];
 
 // nodeState tells what a node is doing at a time.
 export function nodeState(app, node, time) {

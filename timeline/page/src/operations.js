@@ -1,6 +1,8 @@
 import { lowerBound } from "./trace.js";
 
-// Operations finds the clients' operations of a stretch of time.
+export const mostTracks = 8;
+
+// Operations finds the clients' operations of a stretch of time. Those that overlap on a client have tracks of their own.
 export class Operations {
   constructor(trace, about) {
     this.list = trace.ops;
@@ -11,6 +13,35 @@ export class Operations {
     this.node = Int16Array.from(this.list, (op) => op.node);
     this.about = Uint8Array.from(this.list, (op) => about.has(op.id));
     this.good = Uint8Array.from(this.list, (op) => op.status === "ok");
+    this.lanes = trace.nodes.length;
+    this.pack();
+  }
+
+  // pack gives each operation the first track that is free. Those that find none share the last track, without their
+  // labels. The operations that the failure is about come first, so they are never among those.
+  pack() {
+    this.track = new Uint8Array(this.list.length);
+    const blamed = [...this.list.keys()].filter((i) => this.about[i]);
+    const meet = (i, k) => this.node[i] === this.node[k] && this.from[i] < this.until[k] && this.from[k] < this.until[i];
+    blamed.forEach((i, n) => (this.track[i] = blamed.slice(0, n).filter((k) => meet(i, k)).length));
+    const ends = Array.from({ length: this.lanes }, () => new Float64Array(mostTracks - 1));
+    for (let i = 0; i < this.list.length; i++) {
+      if (this.node[i] < 0 || this.about[i]) continue;
+      const lane = ends[this.node[i]];
+      const free = lane.findIndex((end, track) => end <= this.from[i] && !blamed.some((k) => this.track[k] === track && meet(i, k)));
+      this.track[i] = free < 0 ? mostTracks - 1 : free;
+      if (free >= 0) lane[free] = this.until[i];
+    }
+  }
+
+  // tracksBetween returns how many tracks each lane needs between two times.
+  tracksBetween(from, to) {
+    const tracks = new Uint8Array(this.lanes);
+    const [first, end] = this.between(from, to);
+    for (let i = first; i < end; i++) {
+      if (this.node[i] >= 0 && this.until[i] >= from) tracks[this.node[i]] = Math.max(tracks[this.node[i]], this.track[i] + 1);
+    }
+    return tracks;
   }
 
   // between returns the first, and the one after the last, that may be under

@@ -2,6 +2,7 @@ import { el } from "./dom.js";
 import { describe, short } from "./describe.js";
 import { at, brief, span } from "./time.js";
 import { lastReport, nodeClock, nodeState } from "./nodes.js";
+import { rolesAt } from "./roles.js";
 
 const mostNodes = 200;
 
@@ -18,6 +19,7 @@ export function nodesPanel(app, panel) {
     const said = lastReport(app, i, row);
     const clock = nodeClock(app, i + 1, row);
     const lines = [el("span", { class: "doing " + s.doing }, s.boot ? `${s.doing}, boot ${s.boot}` : s.doing), el("strong", {}, node.name)];
+    for (const role of rolesAt(trace, i, trace.time[row])) lines.push(el("span", { class: "role" }, role));
     if (clock) lines.push(el("div", { class: "quiet" }, `clock ${clock.off < 0 ? "" : "+"}${span(clock.off)}`));
     if (said >= 0) {
       lines.push(el("ul", { class: "links" }, el("li", {}, el("button", { type: "button", onclick: () => app.select(said) },

@@ -17,17 +17,33 @@ export function recordPanel(app, panel) {
   }
   const title = trace.kind(row) === "fail" ? `FAILED: ${trace.get(row, "kind").replace(/^user$/, "check")} “${trace.get(row, "check")}”` : describe(trace, row);
   panel.append(el("h3", {}, short(title, 600)));
-  panel.append(facts(app, row));
+  panel.append(...fates(trace, row), ...source(trace, trace.kind(row) === "op/return" ? chain(app, row)[0] ?? row : row), facts(app, row));
   const values = trace.attributes(row);
   if (values.length) {
     panel.append(el("h4", {}, trace.kind(row)));
-    const rows = values.map(([key, type, v]) => el("tr", {}, el("th", { scope: "row", title: key }, key), el("td", { class: "value" }, el("div", {}, shown(type, v)))));
+    const rows = values.map(([key, type, v]) => el("tr", {}, el("th", { scope: "row", title: key }, key), el("td", { class: "value" }, el("div", {}, key === "message" ? shown(type, v).replaceAll("\\n", "\n") : shown(type, v)))));
     panel.append(el("table", {}, el("tbody", {}, ...rows)));
   }
   section(app, panel, "Triggered by", chain(app, row));
   section(app, panel, "Earlier causes on its nodes", sliceParents(app, row));
   section(app, panel, "In the same event", siblings(app, row));
   section(app, panel, "What it triggered", consequences(app, row));
+}
+
+// fates returns a button for each followed value that a record has, or at which that value has moved.
+function fates(trace, row) {
+  const texts = trace.attributes(row).filter(([, type]) => type === "text").map(([, , text]) => text);
+  const values = trace.head.values.filter((v) => v.records.includes(trace.index(row)) || texts.some((text) => text.includes(v.text)));
+  return values.map((v) => el("p", {}, el("button", { type: "button", class: "value", popovertarget: v.id }, `The fate of ${v.text}`)));
+}
+
+// source returns the line that has sent a message, with its code if the page has it. The row may be that of its delivery.
+function source(trace, row) {
+  const sent = trace.kind(row) === "net/deliver" && trace.partner[row] >= 0 ? trace.partner[row] : row;
+  const place = trace.get(sent, "sent at");
+  if (!place) return [];
+  const code = [...document.querySelectorAll("[data-place]")].find((e) => e.dataset.place === place);
+  return [el("h4", {}, `Sent at ${place}`), code?.cloneNode(true) ?? ""];
 }
 
 function facts(app, row) {
@@ -61,14 +77,18 @@ export function links(app, rows) {
   }));
 }
 
+// chain returns the causes of a record, the nearest first. Those of an operation's return end at its own call, because a
+// connection or a goroutine that it shares leads on to other operations.
 export function chain(app, row) {
+  const { trace } = app;
+  const call = trace.kind(row) === "op/return" ? trace.partner[row] : -1;
   const out = [];
-  while (out.length < mostLinks && app.trace.cause[row]) {
-    row = app.firstOf(app.trace.cause[row], row);
-    if (row < 0) break;
-    out.push(row);
+  while (out.length < mostLinks && trace.cause[row]) {
+    row = app.firstOf(trace.cause[row], row);
+    if (row < 0 || (call >= 0 && row <= call)) break;
+    if (call < 0 || !trace.kind(row).startsWith("op/")) out.push(row);
   }
-  return out;
+  return call >= 0 ? [...out, call] : out;
 }
 
 function sliceParents(app, row) {

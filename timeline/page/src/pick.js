@@ -9,9 +9,10 @@ export function pick(app, x, y) {
   const scene = app.drawn;
   if (!scene) return null;
   for (const b of app.faultBoxes) if (inside(b, x, y)) return { fault: b.fault, row: b.fault.record };
+  const box = app.opBoxes.findLast((b) => inside(b, x, y));
+  if (box) return { op: box.op, row: rowOfOp(app, box.op) };
   const best = nearestMark(scene, app, x, y) ?? nearestMessage(scene, app, x, y);
   if (best) return best;
-  for (const b of app.opBoxes) if (inside(b, x, y)) return { op: b.op, row: rowOfOp(app, b.op) };
   if (!scene.each) return nearestInLane(app, x, y);
   return null;
 }

@@ -29,6 +29,7 @@ export function startPointer(app, canvas, tip) {
       pinch = now;
     } else if (moved > 3) {
       canvas.style.cursor = "grabbing";
+      app.isDragged = true;
       app.layout.scrollBy(-dy);
       app.view.pan(-dx);
     }
@@ -36,6 +37,8 @@ export function startPointer(app, canvas, tip) {
   const release = (event) => {
     const was = held.delete(event.pointerId);
     canvas.style.cursor = "";
+    app.isDragged = false;
+    app.changed();
     if (was && event.type === "pointerup" && moved <= 3) click(app, event);
   };
   canvas.addEventListener("pointerup", release);
@@ -45,18 +48,16 @@ export function startPointer(app, canvas, tip) {
   canvas.addEventListener("wheel", (event) => wheel(app, event), { passive: false });
 }
 
-// wheel zooms; sideways it moves, and with Shift too. Where the lanes do not
-// fit, Alt moves them up and down.
+// wheel scrolls the lanes, and then the page. With Ctrl it zooms, as a pinch does. Sideways it moves, and with Shift too.
 function wheel(app, event) {
-  event.preventDefault();
   const unit = event.deltaMode === 1 ? 16 : 1;
   const dx = event.deltaX * unit;
   const dy = event.deltaY * unit;
-  if (event.altKey && app.layout.scrolls) {
-    app.layout.scrollBy(dy);
-    app.view.changed();
-  } else if (event.shiftKey || Math.abs(dx) > Math.abs(dy)) app.view.pan(dx || dy);
-  else app.view.zoom(Math.exp(dy * (event.ctrlKey ? 0.01 : 0.0016)), event.offsetX);
+  if (event.ctrlKey || event.metaKey) app.view.zoom(Math.exp(Math.max(-50, Math.min(dy, 50)) * 0.01), event.offsetX);
+  else if (event.shiftKey || Math.abs(dx) > Math.abs(dy)) app.view.pan(dx || dy);
+  else if (app.layout.scrollBy(dy)) app.changed();
+  else return;
+  event.preventDefault();
 }
 
 function click(app, event) {

@@ -7,9 +7,9 @@ import { bar } from "./draw-operations.js";
 export function drawSigns(canvas, c) {
   const ratio = window.devicePixelRatio || 1;
   canvas.width = 300 * ratio;
-  canvas.height = 355 * ratio;
+  canvas.height = 380 * ratio;
   canvas.style.width = "300px";
-  canvas.style.height = "355px";
+  canvas.style.height = "380px";
   const ctx = canvas.getContext("2d");
   ctx.scale(ratio, ratio);
   ctx.font = font(13);
@@ -43,6 +43,7 @@ export function drawSigns(canvas, c) {
     [box(c.fail), "operation: failed, had no effect"],
     [(y) => bar(ctx, "unknown", 6, y - 6, 36, 12, c), "operation: unknown if it had an effect"],
     [(y) => { box(c.process, 0.16)(y); hatch(ctx, 6, y - 6, 36, 12, c.process, 6); }, "node down or paused"],
+    [box(c.user), "role, such as leader"],
     [box(c.net, 0.3), "links cut, by their share"],
     [box(c.disk, 0.3), "disk fault"],
   ];

@@ -6,7 +6,8 @@ export function startTabs(app) {
   if (app.trace.head.logs) names.push("logs");
   else $("tab-logs").remove();
   const tabs = { current: "record" };
-  const show = (name) => {
+  const show = (asked) => {
+    const name = names.includes(asked) ? asked : "record";
     tabs.current = name;
     for (const n of names) {
       const chosen = n === name;
@@ -15,9 +16,13 @@ export function startTabs(app) {
       $("panel-" + n).hidden = !chosen;
     }
     for (const part of app.parts) part();
+    app.changed();
   };
   for (const n of names) {
-    $("tab-" + n).addEventListener("click", () => show(n));
+    $("tab-" + n).addEventListener("click", (event) => {
+      show(n);
+      if (event.detail) app.canvas.focus({ preventScroll: true }); // after a click of the mouse, the arrows still step
+    });
     $("tab-" + n).addEventListener("keydown", (event) => {
       const by = { ArrowRight: 1, ArrowLeft: -1 }[event.key];
       if (!by) return;

@@ -41,6 +41,12 @@ export class Trace {
     return this.head.first + row + this.indices[row];
   }
 
+  // rowOf returns the row of the record with a number, or -1.
+  rowOf(index) {
+    const row = index - this.head.first;
+    return row >= 0 && row < this.rows && this.index(row) === index ? row : -1;
+  }
+
   kind(row) { return this.shapes[this.shape[row]].kind; }
 
   nodeName(row) {
