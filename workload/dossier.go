@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/hmdsefi/faultline/history"
+	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 )
@@ -72,7 +73,7 @@ func (d *dossier) deriveContradiction(v *run.Violation, witness *history.Operati
 	var missed *history.Operation
 	switch {
 	case isRepeated:
-		v.Damage = finding.Duplicate
+		v.Damage, v.Harm = finding.Duplicate, "a write has taken effect twice"
 	case v.Check != checkWritten:
 		missed = d.missedBy(witness, shown, v.Check == checkConverges)
 	}
@@ -84,6 +85,49 @@ func (d *dossier) deriveContradiction(v *run.Violation, witness *history.Operati
 		return op == witness || op == missed || op == shown || v.Check == checkLasts // the latest lost write stands for all
 	}
 	v.Others = d.calls(slices.DeleteFunc(d.blamed, isTold))
+}
+
+// addGists says what matters in the outputs of a violation that are too long to quote.
+func (d *dossier) addGists(v *run.Violation) {
+	if v.Witness == nil {
+		return
+	}
+	calls := []*run.Call{v.Witness}
+	for i := range v.Others {
+		calls = append(calls, &v.Others[i])
+	}
+	for _, c := range calls {
+		values := d.shows(c.Operation)
+		count := human.Plural(len(values), "value")
+		switch {
+		case len(values) > 1 && v.Missed != nil && slices.Contains(values, v.Missed.Value):
+			c.Gist = count + ", including " + v.Missed.Value
+		case len(values) > 1 && v.Missed != nil && v.Missed.Value != "":
+			c.Gist = count + ", but not " + v.Missed.Value
+		case len(values) > 1 && v.Damage == finding.Duplicate:
+			c.Gist = count + ", including " + v.Shown.Value + " twice"
+		case v.Damage == finding.Divergence:
+			c.Gist = whereItDiffers(c, calls)
+		}
+	}
+}
+
+// whereItDiffers returns the part of a long output at which another output first differs. It returns "" for a short output.
+func whereItDiffers(c *run.Call, all []*run.Call) string {
+	const before, after = 36, 20
+	text := history.Text(c.Output)
+	at := len(text)
+	for _, other := range all {
+		same, theirs := 0, history.Text(other.Output)
+		for same < min(len(text), len(theirs)) && text[same] == theirs[same] {
+			same++
+		}
+		at = min(at, same)
+	}
+	if at <= before {
+		return ""
+	}
+	return "…" + strings.ToValidUTF8(text[at-before:min(at+after, len(text))], "") + "…"
 }
 
 // valueOf returns the value that an operation writes, or "".

@@ -159,5 +159,6 @@ func (c *cluster) violationOf(found verdict) run.Violation {
 	} else if witness := d.witness(found.check); witness != nil {
 		d.deriveContradiction(&v, witness)
 	}
+	d.addGists(&v)
 	return v
 }

@@ -100,9 +100,6 @@ func (q *inquiry) judgeResponse() {
 	if place := placeOf(q.wrong.code); place != "" {
 		q.Summary.Headline += " (" + place + ")"
 	}
-	if q.Damage == finding.Divergence {
-		q.Suspects = []string{server}
-	}
 	if q.Missed != nil {
 		q.tellConfirmation()
 		q.tellOverlap()
@@ -117,6 +114,9 @@ func (q *inquiry) judgeResponse() {
 		state = q.judgeMissed(missed)
 	case shown != nil && q.Damage != finding.Duplicate && q.Damage != finding.WrongResponse:
 		state = q.judgeOutdated(shown)
+	}
+	if q.Damage == finding.Divergence && q.Cause.Fate != finding.Removed && (q.Missed != nil || q.Shown != nil) { // it does not catch up
+		q.Suspects = []string{server}
 	}
 	q.Cause.Response = placeOf(q.wrong.code)
 	q.blame(finding.Responds, q.wrong.code)
@@ -242,13 +242,14 @@ func (q *inquiry) repetition(v *value, since uint64) (again sighting, ok bool) {
 	if _, isReplicated := v.storedAt(q.Shown.Node, once.moment); !ok || isReplicated {
 		return sighting{}, false
 	}
-	return first(v.sightings, func(s sighting) bool {
-		if !isPassedOn(s) || s.event < since || s.order > q.wrong.order || s.code.Stack[0] != once.code.Stack[0] {
-			return false
-		}
+	again, ok = first(v.sightings, func(s sighting) bool {
+		isToItself := s.from == q.Shown.Node && s.node == s.from // such a call has no line
+		isRepeat := isToItself || isPassedOn(s) && s.code.Stack[0] == once.code.Stack[0]
 		_, hadIt := v.latest(s.node, s.moment, artifact.ValueReceived)
-		return hadIt
+		return isRepeat && hadIt && s.order > once.order && s.event >= since && s.order < q.wrong.order
 	})
+	again.code = once.code
+	return again, ok
 }
 
 // latest returns the last sighting of some kinds at a node before a moment.
@@ -312,7 +313,7 @@ func outcomeOf(c *run.Call) string {
 	if c.Status != history.OK {
 		return "the error " + human.Shorten(c.Reason, 2*longest)
 	}
-	return cmp.Or(human.Shorten(history.Text(c.Output), longest), "a success")
+	return cmp.Or(c.Gist, human.Shorten(history.Text(c.Output), longest), "a success")
 }
 
 func rounded(t kernel.Time) time.Duration { return t.Sub(0).Round(time.Millisecond) }

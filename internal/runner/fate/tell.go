@@ -112,7 +112,7 @@ func (q *inquiry) tellOthers() {
 func (q *inquiry) noteBlindSpots() {
 	note := func(text string) { q.Summary.Notes = append(q.Summary.Notes, text) }
 	if q.valueOf(q.Missed) == nil && q.valueOf(q.Shown) == nil {
-		note("these operations have no unique value that could be followed through messages and disks")
+		note("no unique value of the workload is missing or in excess, so none was followed through messages and disks")
 		return
 	}
 	if !q.wire.showsValues && len(q.Servers) > 1 {

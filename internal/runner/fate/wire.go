@@ -21,7 +21,7 @@ import (
 type wire struct {
 	calls []run.Call // whose responses are wanted
 	sends []send     // of servers, during those calls
-	reads []read     // of clients, likewise
+	reads []read     // likewise
 
 	tails   map[channel][]byte // the last bytes that were read, because a value can be split between two reads
 	senders map[channel]*kernel.Code
@@ -45,7 +45,7 @@ type send struct {
 	heard   kernel.Time  // when the server had last read from another server
 }
 
-// read is a read of a client from the network.
+// read is a read of a node from the network.
 type read struct {
 	moment
 	channel
@@ -65,10 +65,10 @@ func (f *Follower) watchWire() {
 
 // noteTransfer watches what programs read, and not what arrives. A paused program has not seen what waits in its socket.
 func (f *Follower) noteTransfer(t stream.Transfer) {
-	if f.isClient[t.Node] && !t.IsWrite {
+	if !t.IsWrite {
 		f.noteRead(channel{t.Connection, t.Peer, t.Node})
 	}
-	if f.isClient[t.Node] || t.Node == t.Peer {
+	if f.isClient[t.Node] || t.Node == t.Peer && t.IsWrite {
 		return
 	}
 	if t.IsWrite {
@@ -112,7 +112,7 @@ func (f *Follower) isAwaited(client string) bool {
 }
 
 func (f *Follower) noteRead(c channel) {
-	if f.isAwaited(c.to) {
+	if f.isAwaited(c.to) || !f.isClient[c.to] && !f.isClient[c.from] && f.isAwaited("") {
 		f.wire.reads = append(f.wire.reads, read{f.now(), c})
 	}
 }
@@ -141,7 +141,7 @@ func (f *Follower) noteSend(c channel, data []byte, code *kernel.Code) {
 }
 
 func (f *Follower) noteArrival(c channel, has func(*value) bool) {
-	if !f.isClient[c.from] {
+	if !f.isClient[c.from] && c.from != c.to {
 		f.wire.heard[c.to] = f.machines.Sim.Now()
 		f.noteVisibility(c.to, has)
 	}
@@ -231,20 +231,22 @@ func (w *wire) responseTo(call *run.Call) (r response, ok bool) {
 	// Servers also respond to calls that the client has given up, and libraries send acknowledgments and pings.
 	best := 0
 	for _, s := range during {
-		isItsRead := func(got read) bool {
-			return got.channel == s.channel && got.order > s.order && isDuring(call, got.event)
-		}
-		if s.to != call.Process || !slices.ContainsFunc(w.reads, isItsRead) {
+		if s.to != call.Process || !w.isRead(s, call.Return.Event) {
 			continue
 		}
 		if rank := s.rankFor(call); rank >= best {
 			r.send, ok, best = s, true, rank
 		}
 	}
-	if original, isRelayed := last(during, func(s send) bool { return r.relays(s, during) }); ok && isRelayed {
+	if original, isRelayed := last(during, func(s send) bool { return r.relays(s, during) && w.isRead(s, r.event) }); ok && isRelayed {
 		return response{original, r.from}, true
 	}
 	return r, ok
+}
+
+// isRead reports whether the receiver of a send has read from its channel afterward, up to some event.
+func (w *wire) isRead(s send, until uint64) bool {
+	return slices.ContainsFunc(w.reads, func(r read) bool { return r.channel == s.channel && r.order > s.order && r.event <= until })
 }
 
 // rankFor says how likely a send is the response to a call. A client library may have asked another server.

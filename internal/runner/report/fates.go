@@ -180,7 +180,7 @@ func roleSteps(x *run.Result, steps []artifact.FateStep) (gains []artifact.FateS
 // callLines returns the operations that contradict each other. If they are no write and a response, the checker's words say more.
 func callLines(f run.Fate) (lines []string) {
 	const most, mostOfChecker, longest = 4, 8, 140
-	if f.Damage == finding.Outage && len(f.Others) > 0 { // the steps have them
+	if (f.Damage == finding.Outage || f.Damage == finding.Divergence) && len(f.Others) > 0 { // the steps have them
 		return nil
 	}
 	if f.Witness == nil || f.Missed == nil && f.Shown == nil {

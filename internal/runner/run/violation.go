@@ -33,6 +33,8 @@ type Call struct {
 	Node  string // the server that it has called
 	Text  string // such as "put(k4 = k4-c3-11z)"
 	Value string // the unique value that it writes; may be empty
+	// Gist says what matters in a long output, such as "17 values, but not entry-c3-16z". It may be empty.
+	Gist string
 
 	Since      uint64 // the event from which its client has waited for the response
 	IsTimedOut bool
