@@ -77,7 +77,7 @@ func TestTutorials(t *testing.T) {
 	} {
 		t.Run(tutorial.page, func(t *testing.T) {
 			if tutorial.page == clusterTutorial && os.Getenv("THOROUGH") == "" {
-				t.Skip("downloads hashicorp/raft, and shrinks for minutes; THOROUGH=1 runs it")
+				t.Skip("downloads hashicorp/raft, and rechecks for minutes; THOROUGH=1 runs it")
 			}
 			f.t, f.module = t, tutorial.module
 			f.follow(read(t, tutorial.page))
