@@ -165,7 +165,7 @@ func (f *feed) judgeOrder() verdict {
 			revision.Complete:  "a subscriber gets a change again, or out of order",
 		}[first.check]
 		change := f.changeOf(first.op)
-		return disorderOfChanges(harm, contradiction{first.text, change.Value, f.rivalOf(first.op, change.Position), first.op})
+		return disorderOfChanges(harm, contradiction{first.text, change.Value, cmp.Or(first.previous, f.rivalOf(first.op, change.Position)), first.op})
 	}
 	err := checker.CheckWatches()
 	if gap, isGap := errors.AsType[*revision.Gap](err); isGap {
@@ -184,7 +184,9 @@ func (f *feed) judgeOrder() verdict {
 // firstBreach is a [revision.Reporter] that keeps the first failure, with the operation that has shown it.
 type firstBreach struct {
 	check, text string
-	op, current *history.Operation
+	op          *history.Operation
+	previous    *history.Operation // the change that the subscriber had got before, if it has not got the next one
+	current     *history.Operation // that the checker is being told of
 }
 
 // Fail implements [revision.Reporter].
@@ -211,14 +213,16 @@ func (f *feed) replayWrites(checker *revision.Checker, breach *firstBreach) {
 // replayChain tells the checker of the changes of a chain, as one watch.
 func (f *feed) replayChain(checker *revision.Checker, breach *firstBreach, c *chain) {
 	watch, next := checker.Watch(c.first.Process, streamKeyPrefix, c.from()), c.from()
-	for _, op := range c.changes {
+	for i, op := range c.changes {
 		change, _ := receivedBy(op)
 		if breach.current = op; change.Position < next && f.AtLeastOnce {
 			checker.Value(c.first.Process, change.Position, change.Key, change.Value)
 			continue
 		}
 		watch.Delivered(change.Position, change.Key, change.Value)
-		next = change.Position + 1
+		if next = change.Position + 1; breach.op == op && breach.check == revision.Complete && i > 0 {
+			breach.previous = c.changes[i-1]
+		}
 	}
 }
 

@@ -59,18 +59,30 @@ func (s *stream) addClients() {
 // flood is the writes that the stream still gets for a subscriber that stalls.
 type flood struct{ writes, size int }
 
-// floodRole makes the writes of a flood, a few at a time. A system may join the changes that it makes at once into one message.
+// floodRole makes the writes of a flood one after the other. A system may join the changes that it makes at once into one message.
 func (s *stream) floodRole() role {
-	const writesPerTick = 8
+	const writesPerRound = 8
 	return role{
 		demand: func() int {
-			writes := min(s.flood.writes, writesPerTick)
-			s.flood.writes -= writes
-			return writes
+			if s.flood.writes <= 0 {
+				return 0
+			}
+			s.flood.writes -= writesPerRound
+			return 1
 		},
 		plan: func(r *rand.Rand, id string) task {
-			op, node := s.publish(drawStreamKey(r), s.cluster.enlarge(s, id, s.flood.size)), s.cluster.accepting()
-			return func(me *caller, round int) { me.call(round, op, node) }
+			var writes []operation
+			for i := range writesPerRound {
+				writes = append(writes, s.publish(drawStreamKey(r), s.cluster.enlarge(s, fmt.Sprint(id, "-", i+1), s.flood.size)))
+			}
+			node := s.cluster.accepting()
+			return func(me *caller, round int) {
+				for _, op := range writes {
+					if me.now() >= me.quiet() || me.call(round, op, node).err != nil {
+						return
+					}
+				}
+			}
 		},
 	}
 }
