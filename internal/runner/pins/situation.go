@@ -29,6 +29,7 @@ const (
 type situation struct {
 	Recorded
 	faults  []fault.Fault // that have fired, in order
+	atStart []fault.Fault // those of the start-up phase, which stay as they are
 	cluster run.Cluster
 	servers []string        // the server that clients miss for longest comes first
 	writes  []time.Duration // when writes are confirmed in a run without faults
@@ -41,8 +42,16 @@ type situation struct {
 // few runs to observe that system. It returns nil unless the faults hit the servers of a cluster while it works.
 func (r Recorded) InSameSituation() []Nearby {
 	s := &situation{Recorded: r}
-	s.faults = slices.DeleteFunc(slices.Clone(r.Schedule.Faults), func(f fault.Fault) bool { return f.Outcome != fault.Fired })
-	if len(s.faults) == 0 || slices.ContainsFunc(s.faults, run.IsOfStartUp) || slices.ContainsFunc(s.faults, isAtSite) {
+	for _, f := range r.Schedule.Faults {
+		switch {
+		case f.Outcome != fault.Fired:
+		case run.IsOfStartUp(f):
+			s.atStart = append(s.atStart, f)
+		default:
+			s.faults = append(s.faults, f)
+		}
+	}
+	if len(s.faults) == 0 || slices.ContainsFunc(s.faults, isAtSite) {
 		return nil
 	}
 	slices.SortStableFunc(s.faults, func(a, b fault.Fault) int { return cmp.Compare(a.At, b.At) })
@@ -61,7 +70,7 @@ func (r Recorded) InSameSituation() []Nearby {
 // run returns a run with these faults, in which clients work as they like, and the faults end at quiet.
 func (s *situation) run(faults []fault.Fault, quiet time.Duration, how string) Nearby {
 	schedule := *s.Whole
-	schedule.Faults, schedule.Branches = faults, nil
+	schedule.Faults, schedule.Branches = slices.Concat(s.atStart, faults), nil
 	schedule.Choices = slices.DeleteFunc(slices.Clone(schedule.Choices), func(c kernel.Choice) bool { return !choice.OfSetup(c) })
 	if schedule.Quiet > 0 {
 		if len(s.cluster.Writes) == 0 { // only the checks of a workload hold at any length
@@ -106,32 +115,38 @@ func (s *situation) observeCalm() bool {
 		}
 	}
 	slices.Sort(s.writes)
-	return len(s.writes) > 0 && len(s.servers) > 1 && s.victim() != ""
+	return len(s.writes) > 0 && len(s.servers) > 1 && len(s.victims(s.faults)) > 0
 }
 
-// victim returns the server that the faults hit first, or "".
-func (s *situation) victim() string {
-	for _, f := range s.faults {
-		if i := slices.IndexFunc(f.Nodes, func(node string) bool { return slices.Contains(s.servers, node) }); i >= 0 {
-			return f.Nodes[i]
+// victims returns the servers that some faults hit, each once, and the latest first.
+func (s *situation) victims(faults []fault.Fault) (nodes []string) {
+	for _, f := range slices.Backward(faults) {
+		for _, node := range f.Nodes {
+			if slices.Contains(s.servers, node) && !slices.Contains(nodes, node) {
+				nodes = append(nodes, node)
+			}
 		}
 	}
-	return ""
+	return nodes
 }
 
-// observeTakeovers lets the first fault last on each server in turn, and orders the servers by how long clients miss them.
+// observeTakeovers lets the last fault on a server last on each server in turn, and orders the servers by how long clients miss them.
 func (s *situation) observeTakeovers() {
-	took := map[string]time.Duration{}
+	took, last := map[string]time.Duration{}, s.faults
+	for len(s.victims(last[len(last)-1:])) == 0 {
+		last = last[:len(last)-1]
+	}
+	last = last[len(last)-1:]
 	for _, server := range s.servers[:min(len(s.servers), mostVictims)] {
-		first := s.on(server, s.faults[:1])
-		first[0].At, first[0].For = s.start(0), 0
-		quiet := first[0].At + max(s.Whole.Quiet-s.Schedule.Ready, s.faults[0].For)/2
-		system := s.observe(s.run(first, quiet, "with a long outage of "+server))
+		probe := swapped(last, s.victims(last)[0], server)
+		probe[0].At, probe[0].For = s.start(0), 0
+		quiet := probe[0].At + max(s.Whole.Quiet-s.Schedule.Ready, last[0].For)/2
+		system := s.observe(s.run(probe, quiet, "with a long outage of "+server))
 		if system == nil {
 			continue
 		}
 		c := system.Cluster()
-		outage := takeover.Outage{Start: first[0].At + c.Ready - s.Schedule.Ready, End: cmp.Or(c.Quiet, s.Whole.Duration)}
+		outage := takeover.Outage{Start: probe[0].At + c.Ready - s.Schedule.Ready, End: cmp.Or(c.Quiet, s.Whole.Duration)}
 		length, isStalled := takeover.Measure(system.History.All(), outage, c.Writes)
 		if s.takeover, took[server] = max(s.takeover, length), length; isStalled {
 			took[server] = outage.End
@@ -148,15 +163,14 @@ func (s *situation) start(n int) time.Duration {
 	return later[n%min(len(later), nearest)] + time.Microsecond
 }
 
-// on returns faults in which a server and the recorded victim have changed places.
-func (s *situation) on(server string, faults []fault.Fault) []fault.Fault {
-	victim := s.victim()
+// swapped returns faults in which a server and a recorded victim have changed places.
+func swapped(faults []fault.Fault, victim, server string) []fault.Fault {
 	swap := func(node string) string { return cmp.Or(map[string]string{victim: server, server: victim}[node], node) }
-	swapAll := func(nodes []string) (swapped []string) {
+	swapAll := func(nodes []string) (others []string) {
 		for _, node := range nodes {
-			swapped = append(swapped, swap(node))
+			others = append(others, swap(node))
 		}
-		return swapped
+		return others
 	}
 	faults = slices.Clone(faults)
 	for i := range faults {
@@ -212,14 +226,15 @@ func scaled(times, part time.Duration) func([]fault.Fault) {
 	}
 }
 
-// fitted returns the nth run of the situation. Three rounds in four hit the server that clients miss for longest. The run
-// repeats the observed runs up to its first fault, so the same server leads then.
+// fitted returns the nth run of the situation. Three rounds in four give a victim's part to the server that clients miss for
+// longest. The run repeats the observed runs up to its first fault, so the same server leads then.
 func (s *situation) fitted(t timing, round int, n uint64) Nearby {
 	server := s.servers[0]
 	if round%4 == 1 {
 		server = s.servers[1+round/4%(len(s.servers)-1)]
 	}
-	faults := s.on(server, s.faults)
+	victims := s.victims(s.faults)
+	faults := swapped(s.faults, victims[round/2%len(victims)], server)
 	for i, f := range faults {
 		if info, _ := f.Kind.Info(); !info.Instant && s.Schedule.Quiet > f.At && (f.For == 0 || f.At+f.For > s.Schedule.Quiet) {
 			faults[i].For = s.Schedule.Quiet - f.At
