@@ -178,7 +178,7 @@ func TestFailureNamesItsCause(t *testing.T) {
 			`removed the value from state; that was the last copy \(` + lineWith(t, "replaces"),
 			`responded to get\(\w+\) with nothing \(` + lineWith(t, "responds"),
 		}},
-		{bugs: "forgets-keys compresses", says: []string{"no value shows on the disks"}, isNotSaid: "no disk|had not|no longer"},
+		{bugs: "forgets-keys compresses", says: []string{"no value shows on the disks"}, isNotSaid: "no disk|had not|no longer|has it"},
 		{bugs: "forgets-count forgets-keys", says: []string{
 			`the same run has another cause`,
 			`\d  lost write +` + lineWith(t, "counts") + ` +Counter: `,

@@ -16,6 +16,7 @@ const (
 	Removed    Fate = "the server has removed it from its disk"
 	Destroyed  Fate = "a crash has taken it from the disk"
 	Withheld   Fate = "the server has it, and responds without it"
+	Forgotten  Fate = "the server has received it before a restart, and responds without it"
 	Unreceived Fate = "it has not reached the server"
 	Returned   Fate = "an old value has come back"
 	Resent     Fate = "it was sent again after it was stored"

@@ -146,6 +146,9 @@ func (q *inquiry) judgeMissed(v *value) (state string) {
 		fate, state = finding.Unreceived, fmt.Sprintf("had received the value at %v but not stored it, and ", rounded(received.time))
 	case isReceived:
 		fate, state = finding.Withheld, fmt.Sprintf("had received the value at %v, and ", rounded(received.time))
+		if q.Cause.AfterRestart { // no disk shows whether it has kept the value
+			fate = finding.Forgotten
+		}
 	case q.wire.showsValues:
 		fate, state = finding.Unreceived, "had not received the value, and "
 	case q.disks.showsValues:

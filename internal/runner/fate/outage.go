@@ -23,14 +23,28 @@ func (q *inquiry) judgeOutage(left *run.Evidence) {
 	if q.Suspects = nodesOf(q.Others); len(q.Others) == 0 {
 		q.Suspects = slices.Clone(q.Servers)
 	}
-	for _, e := range left.Exits {
-		if q.isLatestEnd(e) {
-			q.judgeExit(e, left.Logs)
-			break
-		}
+	refusals := q.tellFailedCalls()
+	what := string(finding.Silent)
+	if e, ok := first(left.Exits, q.keepsDown); ok {
+		what = q.judgeExit(e, left.Logs)
+	} else if len(refusals) > 0 { // the names of the servers must not decide which error counts
+		r := slices.MinFunc(refusals, func(a, b refusal) int { return cmp.Compare(gistOf(a.call), gistOf(b.call)) })
+		q.Cause.Fate, q.Cause.Detail = finding.Refusing, gistOf(r.call)
+		q.blame(finding.Responds, r.code)
+		what = r.from + " responds with " + outcomeOf(r.call)
 	}
-	var refusals []response
-	var errors, outcomes []string
+	q.Title = q.Harm + ": " + what
+	q.Summary.Headline = q.Title
+}
+
+// refusal is the error with which a server has responded to a call.
+type refusal struct {
+	response
+	call *run.Call
+}
+
+// tellFailedCalls tells the calls of an outage, and returns those that have got a response.
+func (q *inquiry) tellFailedCalls() (refusals []refusal) {
 	for _, c := range q.Others {
 		r, ok := q.wire.responseTo(&c)
 		if !ok || c.IsTimedOut {
@@ -38,42 +52,34 @@ func (q *inquiry) judgeOutage(left *run.Evidence) {
 			continue
 		}
 		q.tell(r.moment, r.code, "%s responded to %s with %s%s", r.from, c.Text, outcomeOf(&c), r.detour())
-		refusals, errors = append(refusals, r), append(errors, gistOf(&c))
-		outcomes = append(outcomes, outcomeOf(&c))
+		refusals = append(refusals, refusal{r, &c})
 	}
-	what := cmp.Or(q.Title, string(q.Cause.Fate))
-	if q.Cause.Fate == finding.Silent && len(errors) > 0 {
-		i := slices.Index(errors, slices.Min(errors)) // the names of the servers must not decide
-		q.Cause.Fate, q.Cause.Detail = finding.Refusing, errors[i]
-		q.blame(finding.Responds, refusals[i].code)
-		what = refusals[i].from + " responds with " + outcomes[i]
-	}
-	q.Summary.Headline = q.Harm + ": " + what
-	q.Title = q.Summary.Headline
+	return refusals
 }
 
-// isLatestEnd reports whether a program has exited by itself since the last crash that a fault has caused, and whether its
-// server is still down or restarts in vain.
-func (q *inquiry) isLatestEnd(e simgo.Exit) bool {
-	end, _ := last(q.changes, func(c change) bool {
-		return c.node == e.Node && (c.kind == kernel.Killed || c.kind == kernel.PowerLost)
-	})
-	isDown := q.machines.Sim.Node(e.Node).State() == kernel.Down
-	return end.time <= e.Last && (isDown || e.Times > 1) && e.Code != 0
+// keepsDown reports whether an exit has ended the latest process of its node, and no later process has lived much longer.
+func (q *inquiry) keepsDown(e simgo.Exit) bool {
+	end, _ := q.lastEnd(e.Node)
+	start, _ := q.lastStart(e.Node)
+	sim := q.machines.Sim
+	isStarting := sim.Now().Sub(start.time) <= 2*e.Last.Sub(e.Started)
+	return e.Code != 0 && end.time <= e.Last && (sim.Node(e.Node).State() == kernel.Down || isStarting)
 }
 
 // judgeExit identifies an exit by its line and by the program's last words, because one helper often exits for all errors.
-func (q *inquiry) judgeExit(e simgo.Exit, logs []artifact.LogLine) {
+// It returns those facts in words.
+func (q *inquiry) judgeExit(e simgo.Exit, logs []artifact.LogLine) (what string) {
 	const longest = 140
 	code := codeAt(e.At)
-	q.Cause.Fate, q.Title = finding.Exiting, fmt.Sprintf("%s exits with code %d", e.Node, e.Code)
+	q.Cause.Fate, what = finding.Exiting, fmt.Sprintf("%s exits with code %d", e.Node, e.Code)
 	if line, ok := last(logs, func(l artifact.LogLine) bool { return l.Node == e.Node && e.Started <= l.Time && l.Time <= e.Last }); ok {
 		words := human.Shorten(artifact.WithoutColors(line.Text), longest)
-		q.Cause.Detail, q.Title = mask.Words(words), q.Title+": "+words
+		q.Cause.Detail, what = mask.Words(words), what+": "+words
 	}
 	q.tell(moment{time: e.First}, code, "%s exited with code %d, %s in all", e.Node, e.Code, human.Plural(e.Times, "time"))
 	q.blame(finding.Exits, code)
 	q.Suspects = append([]string{e.Node}, slices.DeleteFunc(q.Suspects, func(node string) bool { return node == e.Node })...)
+	return what
 }
 
 // judgePanic identifies a panic by its function and by its words.
@@ -91,7 +97,7 @@ func (q *inquiry) judgePanic(f *kernel.Failure) {
 	q.Cause.Fate, q.Cause.Detail, q.Suspects = finding.Panicking, mask.Words(message), []string{f.Node}
 	q.Title = f.Node + " panics: " + message
 	q.Summary.Headline = q.Title
-	if start, ok := last(q.changes, func(c change) bool { return c.node == f.Node && c.kind == kernel.Started }); ok && start.time > 0 {
+	if start, ok := q.lastStart(f.Node); ok && start.time > 0 {
 		q.tell(start.moment, nil, "%s started again", f.Node)
 	}
 	q.tell(q.now(), code, "%s panicked", f.Node)
@@ -124,6 +130,10 @@ func (q *inquiry) damagedBeforeStart(node string) (file string) {
 // lastEnd returns when a process of a node has last ended.
 func (q *inquiry) lastEnd(node string) (_ change, ok bool) {
 	return last(q.changes, func(c change) bool { return c.node == node && (c.kind == kernel.Killed || c.kind == kernel.PowerLost) })
+}
+
+func (q *inquiry) lastStart(node string) (_ change, ok bool) {
+	return last(q.changes, func(c change) bool { return c.node == node && c.kind == kernel.Started })
 }
 
 // codeAt returns the code at a place such as "main.go:40". The place may be empty.
