@@ -20,10 +20,11 @@ import (
 )
 
 var (
-	failing = regexp.MustCompile(`(?m)^ *seed: +(0x[0-9a-f]+)`)
-	shrunk  = regexp.MustCompile(`(?ms)^ *((the shrunk run fails in|it fails in|shrinking has removed|not shrunk:) .*?)\n\s*\n`)
-	summary = regexp.MustCompile(`faultline: (\d+) runs?[ ,]`)
-	what    = regexp.MustCompile(`faultline: (.+?) at \S+, event \d+`)
+	failing    = regexp.MustCompile(`(?m)^ *seed: +(0x[0-9a-f]+)`)
+	shrunk     = regexp.MustCompile(`(?ms)^ *((the shrunk run fails in|it fails in|shrinking has removed|not shrunk:|shrunk:) .*?)\n\s*(\n|seed: )`)
+	summary    = regexp.MustCompile(`faultline: (\d+) runs?[ ,]`)
+	ofWorkload = regexp.MustCompile(`(?m)^ *check: +([^:]+):`)
+	what       = regexp.MustCompile(`faultline: (.+?) at \S+, event \d+`)
 )
 
 // trial is the test of a harness with one version of a module.
@@ -205,6 +206,8 @@ func summarize(failures []failure) string {
 	for _, f := range failures {
 		name := "unknown"
 		if found := what.FindStringSubmatch(f.out); found != nil {
+			name = found[1]
+		} else if found := ofWorkload.FindStringSubmatch(f.out); found != nil {
 			name = found[1]
 		}
 		if count[name]++; count[name] == 1 {

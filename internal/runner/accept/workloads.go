@@ -32,7 +32,7 @@ func (a *Ledger) coversFate(x *run.Result, f run.Fate) bool {
 }
 
 // coversByWords tries the entries that name only the words of a failure and its faults. Such an entry does not say which
-// bug it is for. So it stands for the first cause that it meets, and is too broad if another cause has the same words.
+// bug it is for. So it stands for the first workload or error that it meets, and is too broad if another has the same words.
 func (a *Ledger) coversByWords(x *run.Result, f run.Fate) (isCovered bool) {
 	words := a.wordsOf(x, f)
 	isRival := func(other run.Fate) bool { return a.wordsOf(x, other) == words && !areRelated(other.Cause, f.Cause) }
@@ -53,7 +53,9 @@ func (a *Ledger) coversByWords(x *run.Result, f run.Fate) (isCovered bool) {
 	return isCovered
 }
 
-func areRelated(a, b finding.WorkloadCause) bool { return a.Joins(b) || b.Joins(a) }
+func areRelated(a, b finding.WorkloadCause) bool {
+	return a.Workload == b.Workload && a.Detail == b.Detail
+}
 
 func (a *Ledger) wordsOf(x *run.Result, f run.Fate) string {
 	if f.Message == x.Failure.Message { // a panic also has a stack

@@ -23,9 +23,10 @@ type wire struct {
 	sends []send     // of servers, during those calls
 	reads []read     // likewise
 
-	tails   map[channel][]byte // the last bytes that were read, because a value can be split between two reads
-	senders map[channel]*kernel.Code
-	heard   map[string]kernel.Time // when each server has last read from another server
+	requests map[int]channel    // over which a call has last sent its value, by the call's ID
+	tails    map[channel][]byte // the last bytes that were read, because a value can be split between two reads
+	senders  map[channel]*kernel.Code
+	heard    map[string]kernel.Time // when each server has last read from another server
 
 	showsValues bool // some value was seen as it spread between the servers
 }
@@ -57,6 +58,7 @@ const tailSize = 64
 func (f *Follower) watchWire() {
 	w := &f.wire
 	w.tails, w.senders, w.heard = map[channel][]byte{}, map[channel]*kernel.Code{}, map[string]kernel.Time{}
+	w.requests = map[int]channel{}
 	if streams := f.machines.Streams; streams != nil {
 		streams.Tap(f.noteTransfer)
 	}
@@ -67,6 +69,8 @@ func (f *Follower) watchWire() {
 func (f *Follower) noteTransfer(t stream.Transfer) {
 	if !t.IsWrite {
 		f.noteRead(channel{t.Connection, t.Peer, t.Node})
+	} else if f.isClient[t.Node] {
+		f.noteRequest(channel{t.Connection, t.Node, t.Peer}, t.Data)
 	}
 	if f.isClient[t.Node] || t.Node == t.Peer && t.IsWrite {
 		return
@@ -109,6 +113,14 @@ func (f *Follower) isAwaited(client string) bool {
 	return slices.ContainsFunc(f.wire.calls, func(call run.Call) bool {
 		return isDuring(&call, f.machines.Sim.Event()) && (client == "" || call.Process == client)
 	})
+}
+
+func (f *Follower) noteRequest(c channel, data []byte) {
+	for _, call := range f.wire.calls {
+		if call.Process == c.from && call.Value != "" && isDuring(&call, f.machines.Sim.Event()) && bytes.Contains(data, []byte(call.Value)) {
+			f.wire.requests[call.ID] = c
+		}
+	}
 }
 
 func (f *Follower) noteRead(c channel) {
@@ -228,36 +240,35 @@ type response struct {
 // responseTo returns the response that a call has got. ok is false if no server has sent one.
 func (w *wire) responseTo(call *run.Call) (r response, ok bool) {
 	during := slices.DeleteFunc(slices.Clone(w.sends), func(s send) bool { return !isDuring(call, s.event) })
-	// Servers also respond to calls that the client has given up, and libraries send acknowledgments and pings.
-	best := 0
-	for _, s := range during {
-		if s.to != call.Process || !w.isRead(s, call.Return.Event) {
-			continue
-		}
-		if rank := s.rankFor(call); rank >= best {
-			r.send, ok, best = s, true, rank
-		}
+	candidates := slices.DeleteFunc(slices.Clone(during), func(s send) bool {
+		return s.to != call.Process || w.lastRead(s, call.Return.Event) == 0
+	})
+	if ok = len(candidates) > 0; ok {
+		r.send = slices.MaxFunc(candidates, func(a, b send) int { return slices.Compare(w.likelihood(a, call), w.likelihood(b, call)) })
 	}
-	if original, isRelayed := last(during, func(s send) bool { return r.relays(s, during) && w.isRead(s, r.event) }); ok && isRelayed {
+	if original, isRelayed := last(during, func(s send) bool { return r.relays(s, during) && w.lastRead(s, r.event) > 0 }); ok && isRelayed {
 		return response{original, r.from}, true
 	}
 	return r, ok
 }
 
-// isRead reports whether the receiver of a send has read from its channel afterward, up to some event.
-func (w *wire) isRead(s send, until uint64) bool {
-	return slices.ContainsFunc(w.reads, func(r read) bool { return r.channel == s.channel && r.order > s.order && r.event <= until })
+// lastRead returns the order of the last read from the channel of a send, between that send and some event. It is 0 without one.
+func (w *wire) lastRead(s send, until uint64) int {
+	r, _ := last(w.reads, func(r read) bool { return r.channel == s.channel && r.order > s.order && r.event <= until })
+	return r.order
 }
 
-// rankFor says how likely a send is the response to a call. A client library may have asked another server.
-func (s send) rankFor(call *run.Call) (rank int) {
-	if s.from == call.Node {
-		rank += 2
+// likelihood ranks a send as the response to a call. A client makes several calls at once, its library may ask another
+// server, and libraries also send acknowledgments and pings.
+func (w *wire) likelihood(s send, call *run.Call) []int {
+	score := func(holds bool) int {
+		if holds {
+			return 1
+		}
+		return 0
 	}
-	if isUsers(s.code) {
-		rank++
-	}
-	return rank
+	hasCarriedCall := w.requests[call.ID] == channel{s.connection, s.to, s.from}
+	return []int{score(hasCarriedCall), score(s.from == call.Node), w.lastRead(s, call.Return.Event), score(isUsers(s.code)), s.order}
 }
 
 // relays reports whether a response repeats the response of another server, which the same function has asked for.
