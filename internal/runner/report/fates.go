@@ -73,7 +73,7 @@ func faultSteps(x *run.Result, fate run.Fate) (steps []artifact.FateStep, omitte
 		if place, ok := injector.Place(f.ID); ok && len(place.Lines) > 0 {
 			text = wording.AtPlace(&f, place)
 		}
-		steps = append(steps, artifact.FateStep{Time: timeOf(f), Text: "fault: " + text})
+		steps = append(steps, artifact.FateStep{Time: timeOf(f), Text: text})
 	}
 	return steps, len(faults) - len(steps)
 }
