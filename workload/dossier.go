@@ -45,14 +45,16 @@ func (c *cluster) newDossier(found verdict) *dossier {
 // takeContradiction completes a violation whose checker has named the value.
 func (d *dossier) takeContradiction(v *run.Violation, c contradiction) {
 	write, isShown := d.call(d.sources[c.value]), slices.Contains(d.shows(c.later), c.value)
-	if write != nil {
+	if d.sources[c.value] == c.later { // the response to the write itself is wrong
+		write = nil
+	} else if write != nil {
 		write.Value = c.value // a transaction writes several
 	}
 	v.Witness = d.call(c.later)
 	switch {
 	case isShown:
 		v.Shown = write
-	case c.earlier != nil && c.later.Return.Event < c.earlier.Invoke.Event: // no response has come since
+	case write != nil && c.earlier != nil && c.later.Return.Event < c.earlier.Invoke.Event: // no response has come since
 		v.Missed, v.Witness, v.Others = write, nil, []run.Call{*v.Witness}
 		return
 	default:
@@ -69,6 +71,10 @@ func (d *dossier) takeContradiction(v *run.Violation, c contradiction) {
 
 // deriveContradiction completes a violation whose checker has only named operations.
 func (d *dossier) deriveContradiction(v *run.Violation, witness *history.Operation) {
+	if v.Check == checkIsolated { // no single response of a cycle is wrong, so the checker's words tell the story
+		v.Others = d.calls(d.blamed)
+		return
+	}
 	shown, isRepeated := d.shownBy(witness)
 	var missed *history.Operation
 	switch {
@@ -99,7 +105,11 @@ func (d *dossier) addGists(v *run.Violation) {
 	for _, c := range calls {
 		values := d.shows(c.Operation)
 		count := human.Plural(len(values), "value")
-		switch {
+		switch pages := pagesUpTo(c.Operation); {
+		case len(pages) > 1 && v.Shown == nil && v.Missed != nil:
+			c.Gist = fmt.Sprintf("the last of %d pages, none of which had %s", len(pages), v.Missed.Value)
+		case len(pages) > 0 && v.Shown != nil && slices.Contains(values, v.Shown.Value):
+			c.Gist = count + ", including " + v.Shown.Value
 		case len(values) > 1 && v.Missed != nil && slices.Contains(values, v.Missed.Value):
 			c.Gist = count + ", including " + v.Missed.Value
 		case len(values) > 1 && v.Missed != nil && v.Missed.Value != "":

@@ -55,17 +55,21 @@ func (*set) name() string { return "Set" }
 
 func (s *set) checks() []string { return levelChecks(s.cluster.opt.Level) }
 
-func (s *set) judge(h hearing) verdict { return h.climb(s) }
+func (s *set) judge(h hearing) verdict {
+	if found := s.judgePaging(h.ops); found.err != nil {
+		return found
+	}
+	return h.climb(s)
+}
 
 func (*set) isRead(op *history.Operation) bool { return op.Function == listFunction.name }
 
-// pageRequest is the input of List. It also has what its listing has got so far.
+// pageRequest is the input of List. It also leads to the earlier pages of its listing.
 type pageRequest struct {
 	Cursor string `json:",omitempty"`
 
-	number  int // from 0
-	earlier []string
-	began   history.Point // of the first page
+	number   int                // from 0
+	previous *history.Operation // nil for the first page
 }
 
 func (p pageRequest) String() string {
@@ -101,12 +105,29 @@ type listing struct {
 
 // listingOf returns what the pages up to a successful page have had.
 func listingOf(op *history.Operation) listing {
-	request := argumentsOf[pageRequest](op)
-	l := listing{last: op, members: slices.Concat(request.earlier, outputOf[page](op).Members), began: request.began}
-	if request.number == 0 || op.Invoke == (history.Point{}) { // see [fromTheStart]
+	pages := pagesUpTo(op)
+	l := listing{last: op, began: pages[0].Invoke}
+	for _, p := range pages {
+		l.members = append(l.members, outputOf[page](p).Members...)
+	}
+	if op.Invoke == (history.Point{}) { // see [fromTheStart]
 		l.began = op.Invoke
 	}
 	return l
+}
+
+// pagesUpTo returns the pages of a listing, from the first one to op. It returns nil unless op is a page.
+func pagesUpTo(op *history.Operation) (pages []*history.Operation) {
+	for ; op != nil && op.Function == listFunction.name; op = argumentsOf[pageRequest](op).previous {
+		pages = append(pages, op)
+	}
+	slices.Reverse(pages)
+	return pages
+}
+
+// pagesWith returns the pages that have a member.
+func (l listing) pagesWith(member string) []*history.Operation {
+	return slices.DeleteFunc(pagesUpTo(l.last), func(p *history.Operation) bool { return !slices.Contains(outputOf[page](p).Members, member) })
 }
 
 func isLastPage(op *history.Operation) bool {
@@ -125,8 +146,7 @@ func (s *set) nextPage(op *history.Operation) *pageRequest {
 	if isLastPage(op) || s.isEndless(op) {
 		return nil
 	}
-	sofar := listingOf(op)
-	return &pageRequest{Cursor: outputOf[page](op).Next, number: argumentsOf[pageRequest](op).number + 1, earlier: sofar.members, began: sofar.began}
+	return &pageRequest{Cursor: outputOf[page](op).Next, number: argumentsOf[pageRequest](op).number + 1, previous: op}
 }
 
 func (s *set) page(request pageRequest) operation {
@@ -299,12 +319,14 @@ func (s *set) checkWritten(ops operations) error {
 		}
 		return all
 	}
-	if err := onlyWritten(ops, wrote, saw); err != nil {
-		return err
-	}
-	for op := range ops {
+	return onlyWritten(ops, wrote, saw)
+}
+
+// judgePaging demands that each listing ends, and has no member twice.
+func (s *set) judgePaging(ops []*history.Operation) verdict {
+	for _, op := range ops {
 		if op.Status == history.OK && s.isEndless(op) {
-			return fmt.Errorf("a listing does not end: %v", op)
+			return failure(checkWritten, "a listing does not end", noLevel, fmt.Errorf("it has far more pages than the set has members\n  %v", op))
 		}
 		if !isLastPage(op) || s.AtLeastOnce {
 			continue
@@ -312,11 +334,11 @@ func (s *set) checkWritten(ops operations) error {
 		members := slices.Sorted(slices.Values(listingOf(op).members))
 		for i := 1; i < len(members); i++ {
 			if members[i] == members[i-1] {
-				return contradiction{"a listing has " + members[i] + " twice; set Set.AtLeastOnce if the system allows that", members[i], nil, op}
+				return failure(checkWritten, "a listing has a member twice", noLevel, listingOf(op).repeats(members[i]))
 			}
 		}
 	}
-	return nil
+	return verdict{}
 }
 
 func (s *set) checkLasting(ops operations, end ending) error {
@@ -411,5 +433,14 @@ func (l listing) lacks(member string, proof *history.Operation) error {
 }
 
 func (l listing) stillHas(member string, proof *history.Operation) error {
-	return contradiction{fmt.Sprintf("a listing that began at %v has %s, which was gone by then", l.began.Time, member), member, proof, l.last}
+	return contradiction{fmt.Sprintf("a listing that began at %v has %s, which was gone by then", l.began.Time, member), member, proof, l.pagesWith(member)[0]}
+}
+
+func (l listing) repeats(member string) error {
+	pages := l.pagesWith(member)
+	c := contradiction{claim: "it has " + member + " twice; set Set.AtLeastOnce if the system allows that", value: member, later: pages[len(pages)-1]}
+	if len(pages) > 1 {
+		c.earlier = pages[0]
+	}
+	return c
 }
