@@ -29,7 +29,7 @@ func TestFindsPlantedBugs(t *testing.T) {
 		{"NewPort", bugs{newPort: true}, "the servers recover", true},
 		{"LocalReads", bugs{localReads: true}, "operations are linearizable", true},
 		{"NoLock", bugs{noLock: true}, exclusive, false},
-		{"WatchNew", bugs{watchNew: true}, revision.Complete, true},
+		{"WatchNew", bugs{watchNew: true}, "subscribers get each change in order", true},
 		{"ForgetLease", bugs{forgetLease: true}, alive, true},
 	} {
 		t.Run(p.name, func(t *testing.T) {
@@ -53,7 +53,7 @@ type bugs struct {
 	newPort     bool // listen at another port after a restart
 	localReads  bool // read registers from any member, without asking the leader
 	noLock      bool // do not wait for the holder of a lock
-	watchNew    bool // begin a watch with what comes next
+	watchNew    bool // resume a watch with what comes next, unless it is among the first revisions
 	forgetLease bool // take a renewal for granted
 }
 
@@ -88,7 +88,7 @@ func (kv buggyKV) Get(ctx context.Context, key string, opts ...clientv3.OpOption
 	if kv.noLock && key == "lock/" {
 		key = "nobody/"
 	}
-	if !kv.localReads || !strings.HasPrefix(key, watched) {
+	if !kv.localReads || !strings.HasPrefix(key, registers) {
 		return kv.KV.Get(ctx, key, opts...)
 	}
 	local, err := kv.KV.Get(ctx, key, clientv3.WithSerializable())
@@ -108,7 +108,7 @@ type buggyWatcher struct {
 }
 
 func (w buggyWatcher) Watch(ctx context.Context, key string, opts ...clientv3.OpOption) clientv3.WatchChan {
-	if w.watchNew && key == watched {
+	if w.watchNew && key == watched && clientv3.OpGet(key, opts...).Rev() > 50 {
 		opts = append(opts, clientv3.WithRev(0))
 	}
 	return w.Watcher.Watch(ctx, key, opts...)

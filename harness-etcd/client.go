@@ -7,7 +7,7 @@ import (
 	"github.com/hmdsefi/faultline/faultline"
 )
 
-// client is a program that uses the watches, leases or locks of one member.
+// client is a program that uses the leases or locks of one member.
 type client struct {
 	*faultline.Client
 	*connection

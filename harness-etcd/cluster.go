@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hmdsefi/faultline/check/revision"
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
 )
@@ -48,7 +47,7 @@ func setup(w *faultline.World, config func(settings, string) map[string]any, dia
 		serve(n.Name(), config(drawn, n.Name()), audit)
 	})
 	for i, main := range []func(*client){
-		(*client).watchBriefly, (*client).lease, (*client).lock, (*client).lock, (*client).inspect, (*client).watchForever,
+		(*client).lease, (*client).lock, (*client).lock, (*client).inspect,
 	} {
 		w.GoClient(fmt.Sprint("c", i+1), func(c *faultline.Client) {
 			main(&client{Client: c, connection: &connection{member: names[i%len(names)], dial: dial}, settings: drawn, audit: audit})
@@ -58,7 +57,6 @@ func setup(w *faultline.World, config func(settings, string) map[string]any, dia
 		n.Watch(audit)
 	}
 	w.Role("leader", audit.leader)
-	w.Final(revision.Complete, audit.revisions.CheckWatches)
 	w.Faults(nil) // in place of the workload's default
 	newStore(audit.revisions, dial).addWorkload(w, members, drawn)
 	return members

@@ -12,8 +12,11 @@ import (
 	"github.com/hmdsefi/faultline/workload"
 )
 
-// watched is the prefix of the workload's keys.
-const watched = "r"
+// registers is the prefix of the keys of [workload.Keys].
+const registers = "r"
+
+// largestValue is far below etcd's limit, because each drawn cluster would have to find that limit in a first run of its own.
+const largestValue = 64 << 10
 
 // recovery is how long the members may take to serve again. Dead streams can delay them by 30 seconds, see TestDeadStreams.
 const recovery = 45 * time.Second
@@ -37,9 +40,13 @@ type route struct {
 	to   string
 }
 
-// addWorkload adds the clients of the keys, the operators and their checks.
+// addWorkload adds the clients of keys, watches and scans, the operators and their checks.
 func (s *store) addWorkload(w *faultline.World, members []*faultline.Node, drawn settings) {
-	work := []workload.Workload{workload.Keys{Put: s.put, Get: s.get, Delete: s.delete, CompareAndSwap: s.compareAndSwap}}
+	work := []workload.Workload{
+		workload.Keys{Put: s.put, Get: s.get, Delete: s.delete, CompareAndSwap: s.compareAndSwap},
+		workload.Stream{Write: s.write, Delete: s.remove, Subscribe: s.watch},
+		workload.Set{Add: s.addMember, Remove: s.removeMember, List: s.listMembers},
+	}
 	if drawn.Compaction > 0 {
 		work = append(work, workload.Admin{Name: "compact", Do: func(c workload.Call, _ string) error {
 			return s.compact(c, int64(drawn.Compaction))
@@ -49,7 +56,7 @@ func (s *store) addWorkload(w *faultline.World, members []*faultline.Node, drawn
 		work = append(work, workload.Admin{Name: "defragment", Do: s.defragment})
 	}
 	electionTimeout := 10 * time.Duration(drawn.Heartbeat) * time.Millisecond
-	workload.Add(w, workload.Options{Servers: members, Takeover: 2 * electionTimeout, Within: recovery}, work...)
+	workload.Add(w, workload.Options{Servers: members, Takeover: 2 * electionTimeout, Within: recovery, LargestValue: largestValue}, work...)
 }
 
 func (s *store) send(c workload.Call, do request) error {
@@ -66,7 +73,7 @@ func (s *store) connectionOf(r route) *connection {
 }
 
 func (s *store) get(c workload.Call, key string) (value string, err error) {
-	key, sent := watched+key, s.revisions.Begin(c.Node)
+	key, sent := registers+key, s.revisions.Begin(c.Node)
 	err = s.send(c, func(ctx context.Context, etcd *clientv3.Client) error {
 		r, err := etcd.Get(ctx, key)
 		if err != nil {
@@ -83,30 +90,46 @@ func (s *store) get(c workload.Call, key string) (value string, err error) {
 }
 
 func (s *store) put(c workload.Call, key, value string) error {
-	key, sent := watched+key, s.revisions.Begin(c.Node)
-	return s.send(c, func(ctx context.Context, etcd *clientv3.Client) error {
-		r, err := etcd.Put(ctx, key, value)
-		if err == nil {
-			sent.Wrote(r.Header.Revision, key, value)
-		}
-		return err
-	})
+	_, err := s.write(c, registers+key, value)
+	return err
 }
 
 func (s *store) delete(c workload.Call, key string) error {
-	key, sent := watched+key, s.revisions.Begin(c.Node)
-	return s.send(c, func(ctx context.Context, etcd *clientv3.Client) error {
-		r, err := etcd.Delete(ctx, key)
-		if err == nil && r.Deleted > 0 {
-			sent.Wrote(r.Header.Revision, key, "")
+	_, err := s.remove(c, registers+key)
+	return err
+}
+
+// write sets a key, and returns the revision of that change.
+func (s *store) write(c workload.Call, key, value string) (revision int64, err error) {
+	sent := s.revisions.Begin(c.Node)
+	err = s.send(c, func(ctx context.Context, etcd *clientv3.Client) error {
+		r, err := etcd.Put(ctx, key, value)
+		if err == nil {
+			revision = r.Header.Revision
+			sent.Wrote(revision, key, value)
 		}
 		return err
 	})
+	return revision, err
+}
+
+// remove deletes a key, and returns the revision of that change. It returns 0 if the key had no value.
+func (s *store) remove(c workload.Call, key string) (revision int64, err error) {
+	sent := s.revisions.Begin(c.Node)
+	err = s.send(c, func(ctx context.Context, etcd *clientv3.Client) error {
+		r, err := etcd.Delete(ctx, key)
+		if err == nil && r.Deleted > 0 {
+			revision = r.Header.Revision
+			sent.Wrote(revision, key, "")
+		}
+		return err
+	})
+	return revision, err
 }
 
 // compareAndSwap sets a key if it has the old value. An empty old value means that the key is absent.
 func (s *store) compareAndSwap(c workload.Call, key, old, value string) (swapped bool, err error) {
-	key, sent := watched+key, s.revisions.Begin(c.Node)
+	key, sent := registers+key, s.revisions.Begin(c.Node)
 	isUnchanged := clientv3.Compare(clientv3.Value(key), "=", old)
 	if old == "" {
 		isUnchanged = clientv3.Compare(clientv3.CreateRevision(key), "=", 0)

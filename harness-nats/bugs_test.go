@@ -17,11 +17,11 @@ func TestFindsPlantedBugs(t *testing.T) {
 		bugs  bugs
 		check string
 	}{
-		{"InMemory", bugs{inMemory: true}, stay},
-		{"NoID", bugs{noID: true}, once},
+		{"InMemory", bugs{inMemory: true}, delivered},
+		{"NoID", bugs{noID: true}, "subscribers get each change in order"},
 		{"NoConfirm", bugs{noConfirm: true}, done},
-		{"OnlyNew", bugs{onlyNew: true}, delivered},
-		{"NewCluster", bugs{newCluster: true}, progress},
+		{"OneSubject", bugs{oneSubject: true}, delivered},
+		{"NewCluster", bugs{newCluster: true}, "the servers recover"},
 		{"NoStore", bugs{noStore: true}, "panic"},
 	} {
 		t.Run(p.name, func(t *testing.T) {

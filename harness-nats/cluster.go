@@ -7,21 +7,18 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
+	"github.com/hmdsefi/faultline/workload"
+	"github.com/nats-io/nats-server/v2/server"
 )
 
-// The names of the checks.
+// The names of the checks, besides those of the package workload.
 const (
-	stay       = "confirmed messages stay"
-	once       = "messages are stored once"
-	done       = "acknowledged messages are not delivered again"
-	delivered  = "all messages are delivered"
-	progress   = "streams can be read again"
-	membership = "the metadata leader is a member"
+	done      = "acknowledged messages are not delivered again"
+	delivered = "all messages are delivered"
 )
 
-// Liveness is how soon after the faults end streams must be readable and all messages
-// delivered. An election can begin nine seconds after the last contact with a leader, and
-// streams wait for the cluster's election.
+// Liveness is how soon after the faults end all messages must be delivered. An election can begin nine seconds after the last
+// contact with a leader, and streams wait for the cluster's election.
 const Liveness = 30 * time.Second
 
 // Test runs clusters under random faults, one for each seed.
@@ -52,36 +49,26 @@ func Faults() fault.Rules {
 
 // Setup adds a cluster of three servers, its clients and its checks to a world. The quiet
 // phase must be longer than [Liveness].
-func Setup(w *faultline.World) []*faultline.Node {
-	nodes, _ := setup(w, bugs{})
+func Setup(w *faultline.World) []*faultline.Node { return setup(w, bugs{}) }
+
+func setup(w *faultline.World, planted bugs) []*faultline.Node {
+	s := store{settings: draw(w), bugs: planted, audit: &audit{world: w, messages: map[uint64]message{}}}
+	w.Describe(fmt.Sprintf("%+v", s.settings))
+	nodes := addServers(w, s.settings, planted, func(*server.Server) {})
+	w.Ready(func(string) error { return s.create() })
+	w.GoClient("worker-1", s.work)
+	w.GoClient("worker-2", s.work)
+	w.Eventually(delivered, Liveness, s.audit.complete)
+	w.Faults(nil) // in place of the workload's default
+	// A leader that was replaced can still respond to a read. An election can take longer than the faults last.
+	promises := workload.Options{Level: workload.StaleReads, Without: workload.Progress, Servers: nodes, Takeover: 4 * time.Second, LargestValue: 64 << 10}
+	workload.Add(w, promises, s.workloads()...)
 	return nodes
 }
 
-func setup(w *faultline.World, planted bugs) ([]*faultline.Node, *knownBug) {
-	drawn := draw(w)
-	w.Describe(fmt.Sprintf("%+v", drawn))
-	audit := &audit{world: w, settings: drawn, messages: map[place]*message{}, found: map[string]map[uint64]string{}}
-	known := &knownBug{world: w}
-	nodes := w.GoServers(3, func(n *faultline.Node) {
-		panic("the server cannot run: " + serve(n.Name(), drawn, planted, known.watch).Error())
+// addServers adds three servers. Each calls started once it runs.
+func addServers(w *faultline.World, s settings, planted bugs, started func(*server.Server)) []*faultline.Node {
+	return w.GoServers(3, func(n *faultline.Node) {
+		panic("the server cannot run: " + serve(n.Name(), s, planted, started).Error())
 	})
-	for i, main := range []func(*client){
-		(*client).publish, (*client).publish, (*client).consume, (*client).consume, (*client).inspect,
-	} {
-		w.GoClient(fmt.Sprint("c", i+1), func(c *faultline.Client) {
-			user := &client{Client: c, bugs: planted, audit: audit}
-			user.connect()
-			main(user)
-		})
-	}
-	w.CheckHistory(membership, known)
-	w.Eventually(progress, Liveness, func() error {
-		if known.leader.Load() != nil { // no stream can be created, which that check reports
-			return nil
-		}
-		return audit.readable()
-	})
-	w.Eventually(delivered, Liveness, audit.complete)
-	w.Final(stay, audit.kept)
-	return nodes, known
 }

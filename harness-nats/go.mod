@@ -5,11 +5,14 @@ go 1.26.0
 require (
 	github.com/hmdsefi/faultline/fault v0.1.0
 	github.com/hmdsefi/faultline/faultline v0.1.0
+	github.com/hmdsefi/faultline/workload v0.1.0
 	github.com/nats-io/nats-server/v2 v2.14.4
 	github.com/nats-io/nats.go v1.51.0
 )
 
 require (
+	github.com/anishathalye/porcupine v1.3.1 // indirect
+	github.com/hmdsefi/faultline/check v0.1.0 // indirect
 	github.com/hmdsefi/faultline/human v0.1.0 // indirect
 	github.com/hmdsefi/faultline/internal/runner v0.1.0 // indirect
 )
@@ -18,7 +21,7 @@ require (
 	github.com/antithesishq/antithesis-sdk-go v0.7.2-default-no-op // indirect
 	github.com/google/go-tpm v0.9.8 // indirect
 	github.com/hmdsefi/faultline/artifact v0.1.0 // indirect
-	github.com/hmdsefi/faultline/history v0.1.0
+	github.com/hmdsefi/faultline/history v0.1.0 // indirect
 	github.com/hmdsefi/faultline/internal v0.1.0 // indirect
 	github.com/hmdsefi/faultline/kernel v0.1.0 // indirect
 	github.com/hmdsefi/faultline/shrink v0.1.0 // indirect

@@ -2,16 +2,20 @@ package nats
 
 import (
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"testing/cryptotest"
+	"time"
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
+	"github.com/nats-io/nats-server/v2/server"
 )
 
-// TestLeaderIsNoMember replays the finding that the README describes. The harness must
-// recognize it as the known bug. The schedule fits only v2.14.4.
+const membership = "the metadata leader is a member"
+
+// TestLeaderIsNoMember replays the finding that the README describes. The schedule fits only v2.14.4.
 func TestLeaderIsNoMember(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds a test binary with the simulated runtime")
@@ -27,15 +31,20 @@ func TestLeaderIsNoMember(t *testing.T) {
 		t.Fatal(err)
 	}
 	cryptotest.SetGlobalRandom(t, schedule.Seed) // as Run does
-	var known *knownBug
 	out, err := faultline.Replay(options(), schedule, func(w *faultline.World) {
-		_, known = setup(w, bugs{})
+		addServers(w, draw(w), bugs{}, func(s *server.Server) {
+			quiet, _ := w.QuietAt()
+			time.Sleep(quiet + Liveness - 3*time.Second - time.Duration(w.Sim().Now()))
+			if s.JetStreamIsLeader() && !slices.Contains(s.JetStreamClusterPeers(), s.Name()) {
+				w.Fail(membership, "%s leads the cluster and is not a member, so no stream with three replicas can be created", s.Name())
+			}
+		})
 		w.Faults(Faults())
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if out.Failure != nil || known.Check(nil) == nil {
+	if out.Failure == nil || out.Failure.Check != membership {
 		t.Fatalf("%s ends with the failure %v, want the known bug; try the same faults with other seeds, and with other values of nth", file, out.Failure)
 	}
 	story, err := out.Story()

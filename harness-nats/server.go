@@ -27,7 +27,7 @@ type bugs struct {
 	noID       bool // send a message again without saying that it is the same
 	noConfirm  bool // take an acknowledgement for granted
 	noStore    bool // give n3 a store that cannot be opened
-	onlyNew    bool // leave out messages that are older than the consumer
+	oneSubject bool // give the consumer only one of the subjects
 }
 
 // serve is the program of a server, as it would run in production. It runs until the process is

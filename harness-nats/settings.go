@@ -9,7 +9,6 @@ import (
 
 // settings are the options of a cluster. Setup draws them for each seed.
 type settings struct {
-	Streams       int
 	AckWait       time.Duration // after which a message is delivered again
 	MaxAckPending int           // messages that wait for an acknowledgement
 	Batch         int           // messages that a consumer asks for at once
@@ -20,7 +19,6 @@ type settings struct {
 // draw picks random settings that shrinking can reduce.
 func draw(w *faultline.World) settings {
 	return settings{
-		Streams:       w.Draw("streams", 1, 3),
 		AckWait:       time.Duration(w.Draw("ack wait in ms", 500, 3000)) * time.Millisecond,
 		MaxAckPending: w.Draw("acks pending", 10, 100),
 		Batch:         w.Draw("messages in a batch", 1, 20),
@@ -31,7 +29,7 @@ func draw(w *faultline.World) settings {
 
 // stream returns the configuration of a stream.
 func (s settings) stream(name string, planted bugs) jetstream.StreamConfig {
-	cfg := jetstream.StreamConfig{Name: name, Subjects: []string{name}, Replicas: 3, Storage: jetstream.FileStorage, Compression: s.Compression}
+	cfg := jetstream.StreamConfig{Name: name, Subjects: []string{name + ".*"}, Replicas: 3, Storage: jetstream.FileStorage, Compression: s.Compression}
 	if planted.inMemory {
 		cfg.Storage = jetstream.MemoryStorage
 	}
@@ -40,9 +38,9 @@ func (s settings) stream(name string, planted bugs) jetstream.StreamConfig {
 
 // consumer returns the configuration of the consumer of a stream.
 func (s settings) consumer(planted bugs) jetstream.ConsumerConfig {
-	cfg := jetstream.ConsumerConfig{Durable: "consumer", AckPolicy: jetstream.AckExplicitPolicy, AckWait: s.AckWait, MaxAckPending: s.MaxAckPending}
-	if planted.onlyNew {
-		cfg.DeliverPolicy = jetstream.DeliverNewPolicy
+	cfg := jetstream.ConsumerConfig{Durable: consumer, AckPolicy: jetstream.AckExplicitPolicy, AckWait: s.AckWait, MaxAckPending: s.MaxAckPending}
+	if planted.oneSubject {
+		cfg.FilterSubject = events + ".w0"
 	}
 	return cfg
 }

@@ -41,7 +41,7 @@ var brings = map[string][]string{
 		"go.etcd.io/etcd/client/v3", "go.etcd.io/etcd/server/v3", others),
 	"harness-hashicorpraft": withFaultline("harness-hashicorpraft", "workload", "check", porcupine,
 		"github.com/hashicorp/raft", "github.com/hashicorp/raft-boltdb/v2", "github.com/hashicorp/raft-wal", others),
-	"harness-nats": withFaultline("harness-nats",
+	"harness-nats": withFaultline("harness-nats", "workload", "check", porcupine,
 		"github.com/nats-io/nats-server/v2", "github.com/nats-io/nats.go", others),
 	"harness-storage":   withFaultline("harness-storage", others),
 	"services/postgres": withFaultline("services/postgres"),

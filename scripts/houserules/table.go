@@ -90,7 +90,7 @@ var table = map[string]moduleRule{
 		external: []string{"github.com/hashicorp/go-hclog", "github.com/hashicorp/raft", "github.com/hashicorp/raft-boltdb/v2", "github.com/hashicorp/raft-wal"},
 	},
 	"harness-nats": {
-		siblings: []string{"kernel", "fault", "history", "faultline"},
+		siblings: []string{"fault", "faultline", "workload"},
 		external: []string{"github.com/nats-io/nats-server/v2", "github.com/nats-io/nats.go"},
 	},
 	"harness-storage": {
