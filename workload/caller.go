@@ -70,18 +70,20 @@ func (c *caller) nextID() string {
 // call makes an operation at a server. round is the round of the client's loop, or 0 outside of a loop.
 // If other operations follow it, as pages do, the result is that of the last one.
 func (c *caller) call(round int, op operation, node string) result {
-	for {
-		r := c.callOnce(round, op, node)
+	r := c.callOnce(round, op, node)
+	for r.err == nil && op.then != nil {
 		var next *operation
-		if r.err == nil && op.then != nil {
-			c.simulator(func() { next = op.then(r.Operation) })
-		}
-		if next == nil {
-			return r
+		if c.simulator(func() { next = op.then(r.Operation) }); next == nil {
+			break
 		}
 		next.isRight = op.isRight
 		op = *next
+		c.retry(func() bool { // the first run must get to the end, also at a rate limit
+			r = c.callOnce(round, op, node)
+			return r.err == nil || op.isRight == nil
+		})
 	}
+	return r
 }
 
 func (c *caller) callOnce(round int, op operation, node string) (r result) {

@@ -183,12 +183,7 @@ func (s *stream) publishOnce(a *audit) verdict {
 }
 
 func (s *stream) rehearse(r *rehearsal) error {
-	var want []Change
-	for i := range 3 {
-		op := s.publish(fmt.Sprint(streamKeyPrefix, i%2), r.nextID())
-		at, _ := r.expect(op, "", nil).(position)
-		want = append(want, Change{int64(at), op.args.(keyArguments).Key, op.value()})
-	}
+	want := []Change{s.sample(r, 0), s.sample(r, 1), s.sample(r, 0)}
 	if r.mistake != nil {
 		return r.mistake
 	}
@@ -202,13 +197,28 @@ func (s *stream) rehearse(r *rehearsal) error {
 	return r.mistake
 }
 
+// sample writes the key with some number in the first run, and returns that change.
+func (s *stream) sample(r *rehearsal, key int) Change {
+	op := s.publish(fmt.Sprint(streamKeyPrefix, key), r.nextID())
+	at, _ := r.expect(op, "", nil).(position)
+	return Change{int64(at), op.args.(keyArguments).Key, op.value()}
+}
+
+// errDiscarded is for a server whose retention has ended before it could deliver anything.
+var errDiscarded = errors.New("says that all changes are compacted, also the latest one")
+
 // tryEachServer demands that each server delivers some changes or returns an error. It returns the servers that deliver.
 func (s *stream) tryEachServer(r *rehearsal, want []Change) (served []string, err error) {
 	err = r.await(func(waited time.Duration) error {
 		var failures []string
 		served = nil
 		for _, node := range r.names {
-			switch failed, mistake := s.trySubscriptions(r, node, want); {
+			failed, mistake := s.trySubscriptions(r, node, want)
+			if errors.Is(failed, errDiscarded) {
+				want = append(want, s.sample(r, 0))
+				failed, mistake = s.trySubscriptions(r, node, want)
+			}
+			switch {
 			case mistake != nil:
 				return fmt.Errorf("after %v, %s at %s %w", waited, subscribeFunction.field, node, mistake)
 			case failed != nil:
@@ -231,22 +241,36 @@ func (s *stream) trySubscriptions(r *rehearsal, node string, want []Change) (fai
 		return s.tryFromNow(r, node)
 	}
 	last := want[len(want)-1].Value
-	got, failed := s.collect(r, node, 1, last)
+	got, isCompacted, failed := s.collect(r, node, 1, last)
 	if failed != nil {
 		return failed, nil
+	} else if isCompacted && len(got) == 0 {
+		return errDiscarded, nil
 	}
 	got = slices.CompactFunc(got, func(a, b Change) bool { return a.Value == b.Value }) // the other runs explain a repeat better
 	isSame := func(got, want Change) bool {
 		return got.Key == want.Key && got.Value == want.Value && got.Position > 0 && (want.Position == 0 || got.Position <= want.Position)
 	}
+	if isCompacted {
+		want = want[max(len(want)-len(got), 0):]
+	}
 	if !slices.EqualFunc(got, want, isSame) {
 		return nil, fmt.Errorf("delivers %v from position 1, and the writes were %v; a server that does not serve must return an error, "+
 			"and a subscription that always begins at the present needs Stream.FromNow", got, want)
 	}
-	from := got[1].Position
-	resumed, failed := s.collect(r, node, from, last)
-	if failed == nil && (!slices.Contains(resumed, got[1]) || resumed[0] != got[1] && !s.AtLeastOnce) {
-		return nil, fmt.Errorf("delivers %v from position %d; it must begin with %v", resumed, from, got[1])
+	return s.tryResuming(r, node, got[len(got)/2], last)
+}
+
+// tryResuming is like [stream.trySubscriptions] for a subscription that begins at some change, and ends with the value last.
+func (s *stream) tryResuming(r *rehearsal, node string, first Change, last string) (failed, mistake error) {
+	var got []Change
+	var isCompacted bool
+	r.retry(func() bool { // for a rate limit
+		got, isCompacted, failed = s.collect(r, node, first.Position, last)
+		return failed == nil
+	})
+	if failed == nil && !isCompacted && (!slices.Contains(got, first) || got[0] != first && !s.AtLeastOnce) {
+		return nil, fmt.Errorf("delivers %v from position %d; it must begin with %v", got, first.Position, first)
 	}
 	return failed, nil
 }
@@ -270,8 +294,9 @@ func (s *stream) tryFromNow(r *rehearsal, node string) (failed, mistake error) {
 	return failed, nil
 }
 
-// collect subscribes until a value arrives, or until the timeout.
-func (s *stream) collect(r *rehearsal, node string, from int64, value string) (got []Change, err error) {
+// collect subscribes until a value arrives, or until the timeout. A server that has begun to serve may fail in between, as it
+// does at a rate limit. isCompacted says that it has discarded changes, and got then has only those after them.
+func (s *stream) collect(r *rehearsal, node string, from int64, value string) (got []Change, isCompacted bool, err error) {
 	began, hasArrived := r.now(), false
 	receive := func(change Change) {
 		r.simulator(func() {
@@ -283,13 +308,13 @@ func (s *stream) collect(r *rehearsal, node string, from int64, value string) (g
 		r.simulator(func() { is = hasArrived || r.now()-began > r.timeout })
 		return is
 	}
-	for ; err == nil && !isOver(); r.client.Sleep(max(shortestPause, (r.now()-began)/4)) {
+	for ; (err == nil || isCompacted || len(got) > 0) && !isOver(); r.client.Sleep(max(shortestPause, (r.now()-began)/4)) {
 		err = s.follow(r.caller, node, from, receive, isOver)
 		if oldest, is := errors.AsType[compaction](err); is && int64(oldest) > from {
-			from, err = int64(oldest), nil
+			got, from, isCompacted, err = nil, int64(oldest), true, nil
 		}
 	}
-	return got, err
+	return got, isCompacted, err
 }
 
 // shows reports whether a subscriber gets a large value, together with all earlier ones.
@@ -297,6 +322,6 @@ func (s *stream) shows(r *rehearsal, write operation) bool {
 	if s.FromNow { // the value is gone
 		return true
 	}
-	got, _ := s.collect(r, r.accepting(), 1, write.value())
+	got, _, _ := s.collect(r, r.accepting(), 1, write.value())
 	return slices.ContainsFunc(got, func(change Change) bool { return strings.HasPrefix(change.Value, write.value()) })
 }
