@@ -45,9 +45,15 @@ func (h HTTP) Stream(write, subscribe, position string) Stream {
 // subscribe sends a request, and delivers the changes of its response as they arrive.
 func (r request) subscribe(c Call, from int64, changes layout.Changes, deliver func(Change)) error {
 	r.consume = func(header http.Header, body io.Reader) error {
+		lessons := c.caller.lessons
 		return layout.Records(body, strings.HasPrefix(header.Get("Content-Type"), "text/event-stream"), func(record string) {
 			record, restore := withoutFiller(record)
-			changes.Read(record, func(at int64, value string) { deliver(Change{Position: at, Value: restore(value)}) })
+			for _, found := range changes.Read(record, lessons.placeOfChanges) {
+				if c.caller.outages == nil && lessons.placeOfChanges == "" { // the first change of the first run has no previous value
+					lessons.placeOfChanges = found.Place
+				}
+				deliver(Change{Position: found.Position, Value: restore(found.Value)})
+			}
 		})
 	}
 	x := r.send(c, "from", strconv.FormatInt(from, 10), "after", strconv.FormatInt(from-1, 10))

@@ -22,6 +22,7 @@ type lessons struct {
 	topology      topology
 
 	capacities           map[string]capacity // by the name of the object
+	placeOfChanges       string              // where the new value stands in a change of [HTTP.Stream]; may be empty
 	subscribesEverywhere bool                // each server delivers the changes of the stream
 
 	// isComplete is false if a check has ended the first run early. The other runs can then be judged only by that check.

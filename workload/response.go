@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/hmdsefi/faultline/workload/internal/layout"
 )
@@ -40,13 +41,18 @@ func (r request) readPage(c Call, after string) ([]string, error) {
 	if !x.isSuccess() {
 		return nil, x.failure(http.StatusNotFound)
 	}
-	if c.op.isRight == nil {
-		return r.valuesIn(c, x, layout.List, "", nil)
+	var isRight func([]string) bool
+	if c.op.isRight != nil {
+		shown := anyMember.FindAllString(x.body, -1)
+		isRight = func(values []string) bool {
+			return !slices.ContainsFunc(shown, func(member string) bool { return slices.Contains(values, member) == (member == after) })
+		}
 	}
-	shown := anyMember.FindAllString(x.body, -1)
-	return r.valuesIn(c, x, layout.List, "", func(values []string) bool {
-		return !slices.ContainsFunc(shown, func(member string) bool { return slices.Contains(values, member) == (member == after) })
-	})
+	members, err := r.valuesIn(c, x, layout.List, "", isRight)
+	// The names of a JSON object lose their order when they are decoded, and the last member is the cursor.
+	asName := func(member string) int { return strings.Index(x.body, member+`":`) }
+	slices.SortStableFunc(members, func(a, b string) int { return asName(a) - asName(b) })
+	return members, err
 }
 
 var anyMember = regexp.MustCompile(memberPrefix + `-c\d+(?:-\d+)+` + valueEnd)

@@ -21,6 +21,7 @@ type brokerDesign struct {
 	contentType string
 	format      func(workload.Change) string
 	polls       bool // a response ends once it has the changes so far
+	listsNames  bool // the members of a page are the names of a JSON object
 
 	// The bugs.
 	forgetsSubscribers bool // a server that is cut off for a moment stops sending
@@ -126,6 +127,14 @@ func (b *broker) list(out http.ResponseWriter, r *http.Request) {
 		last = page[len(page)-1]
 		b.offsets[last] = start + len(page)
 	}
+	if b.listsNames {
+		names := map[string]bool{}
+		for _, member := range page {
+			names[member] = true
+		}
+		_ = json.NewEncoder(out).Encode(names)
+		return
+	}
 	_ = json.NewEncoder(out).Encode(map[string]any{"after": after, "last": last, "members": page})
 }
 
@@ -184,6 +193,7 @@ func TestStreamsSetsAndTransactionsOverHTTP(t *testing.T) {
 		"server-sent events": {brokerDesign{format: event, contentType: "text/event-stream"}, []workload.Workload{api.Stream(put, resume, "id")}, ""},
 		"polls of text":      {brokerDesign{format: line, polls: true}, []workload.Workload{api.Stream(put, resume, "")}, ""},
 		"from now":           {brokerDesign{format: jsonLine}, []workload.Workload{api.Stream(put, "GET /stream", "rev")}, ""},
+		"members as names":   {brokerDesign{listsNames: true}, []workload.Workload{set}, ""},
 		"all at once":        {brokerDesign{format: jsonLine}, []workload.Workload{once, set, webTransactions}, ""},
 
 		"silence":         {brokerDesign{format: jsonLine, forgetsSubscribers: true}, []workload.Workload{stream}, "a subscriber falls silent"},

@@ -2,7 +2,7 @@ package layout
 
 import (
 	"bufio"
-	"encoding/json"
+	"cmp"
 	"fmt"
 	"io"
 	"maps"
@@ -31,6 +31,11 @@ func NewChanges(field, prefix string) Changes {
 
 // Position returns the position in a text, or 0.
 func (c Changes) Position(text string) int64 {
+	if documents, _ := decode(text); len(documents) == 1 && c.field != "" {
+		if at := c.positionIn(documents[0]); at > 0 {
+			return at
+		}
+	}
 	found := c.position.FindStringSubmatch(text)
 	if found == nil {
 		return 0
@@ -39,18 +44,28 @@ func (c Changes) Position(text string) int64 {
 	return at
 }
 
-// Records calls f for each line of a body, or for each of its server-sent events. It leaves out an unfinished record
-// unless the body has ended properly.
+// Records calls f for each record of a body: a line, an indented JSON object, or a server-sent event. It leaves out an unfinished
+// record unless the body has ended properly.
 func Records(body io.Reader, isEventStream bool, f func(record string)) error {
-	lines, record := bufio.NewReader(body), ""
-	for {
+	var record strings.Builder
+	var closing string // begins the last line of an indented object
+	for lines := bufio.NewReader(body); ; {
 		line, err := lines.ReadString('\n')
 		if err != nil && err != io.EOF {
 			return err
 		}
-		if record += line; !isEventStream && (err == nil || line != "") || strings.TrimSpace(line) == "" && err == nil {
-			f(record)
-			record = ""
+		if closing == "" && strings.TrimSpace(line) == "{" {
+			closing = line[:strings.Index(line, "{")] + "}"
+		}
+		record.WriteString(line)
+		isWhole := line != "" && strings.HasPrefix(line, closing)
+		if isEventStream {
+			isWhole = strings.TrimSpace(line) == "" && err == nil
+		}
+		if isWhole {
+			f(record.String())
+			record.Reset()
+			closing = ""
 		}
 		if err != nil {
 			return nil
@@ -58,37 +73,73 @@ func Records(body io.Reader, isEventStream bool, f func(record string)) error {
 	}
 }
 
-// Read calls deliver for each change in a record. A change with several values has the new one first.
-func (c Changes) Read(record string, deliver func(position int64, value string)) {
-	documents, isJSON := decode(record)
-	if isJSON && c.field != "" && c.readNode(documents, deliver) {
-		return
-	}
-	if value := c.value.FindString(record); value != "" {
-		deliver(c.Position(record), value)
-	}
+// Found is a change in a record.
+type Found struct {
+	Position int64
+	Value    string
+	// Place has the names that lead to the value in JSON. It is empty for other records.
+	Place string
 }
 
-// readNode delivers the innermost objects that have a position and a value. It reports whether there are any.
-func (c Changes) readNode(node any, deliver func(int64, string)) (hasChanges bool) {
-	children, _ := node.([]any)
-	object, isObject := node.(map[string]any)
-	for _, name := range slices.Sorted(maps.Keys(object)) {
-		children = append(children, object[name])
-	}
-	for _, child := range children {
-		if hasChanges = c.readNode(child, deliver) || hasChanges; hasChanges && isObject { // another field may have the previous value
-			return true
+// Read returns the changes in a record. A change may also have the previous value of its key. Its new value is then the one
+// at place, or else the first.
+func (c Changes) Read(record, place string) []Found {
+	if documents, isJSON := decode(strings.TrimRight(record, ", \r\n")); isJSON && c.field != "" {
+		s := search{Changes: c, place: place}
+		if s.visit(documents, Found{}); len(s.changes) > 0 {
+			return s.changes
 		}
 	}
-	at, err := strconv.ParseInt(fmt.Sprint(object[c.field]), 10, 64)
-	if hasChanges || err != nil {
-		return hasChanges
+	if value := c.value.FindString(record); value != "" {
+		return []Found{{Position: c.Position(record), Value: value}}
 	}
-	text, _ := json.Marshal(object)
-	value := c.value.FindString(string(text))
-	if value != "" {
-		deliver(at, value)
+	return nil
+}
+
+// search finds the changes in JSON. Each document and each element of an array is one change at most.
+type search struct {
+	Changes
+	place   string
+	changes []Found
+}
+
+// visit returns the values in a node that are in no array. at has the place of the node, and the nearest position around it.
+func (s *search) visit(node any, at Found) (values []Found) {
+	switch n := node.(type) {
+	case string:
+		if at.Value = s.value.FindString(n); at.Value != "" && at.Position > 0 {
+			return []Found{at}
+		}
+	case []any:
+		for _, element := range n {
+			if inside := s.visit(element, at); len(inside) > 0 {
+				s.changes = append(s.changes, inside[max(slices.IndexFunc(inside, func(f Found) bool { return f.Place == s.place }), 0)])
+			}
+		}
+	case map[string]any:
+		position, before := cmp.Or(s.positionIn(n), at.Position), len(s.changes)
+		for _, name := range slices.Sorted(maps.Keys(n)) {
+			child := Found{Position: position, Place: at.Place + "/" + Mask(name)}
+			values = slices.Concat(values, s.visit(name, child), s.visit(n[name], child))
+		}
+		if len(s.changes) > before { // it only wraps a batch
+			return nil
+		}
 	}
-	return value != ""
+	return values
+}
+
+// positionIn returns the position of a JSON object, or 0. A nested object may have it, unless that has a value of its own.
+func (c Changes) positionIn(node any) int64 {
+	object, _ := node.(map[string]any)
+	text, _ := textOf(object[c.field])
+	if at, err := strconv.ParseInt(text, 10, 64); err == nil {
+		return at
+	}
+	for _, name := range slices.Sorted(maps.Keys(object)) {
+		if at := c.positionIn(object[name]); at > 0 && !c.value.MatchString(fmt.Sprint(object[name])) {
+			return at
+		}
+	}
+	return 0
 }
