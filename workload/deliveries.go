@@ -29,6 +29,8 @@ type feed struct {
 	chains    []*chain
 	latest    map[string]*chain // by the name of the subscriber
 	receiving []*history.Operation
+
+	areOriginals map[*history.Operation]bool // the first receipts whose chains begin at position 1
 }
 
 // chain is a series of subscriptions, each of which resumes the one before it. So it must have no gap.
@@ -41,6 +43,7 @@ func (c *chain) from() int64 { return argumentsOf[subscription](c.first).From }
 
 func (s *stream) feedOf(ops []*history.Operation) *feed {
 	f := &feed{stream: s, writers: map[string]*history.Operation{}, receipts: map[string]*history.Operation{}, latest: map[string]*chain{}}
+	f.areOriginals = map[*history.Operation]bool{}
 	for _, op := range ops {
 		c := f.latest[op.Process]
 		switch change, isChange := receivedBy(op); {
@@ -52,7 +55,9 @@ func (s *stream) feedOf(ops []*history.Operation) *feed {
 			c.last = op
 		case isChange:
 			c.changes, f.receiving = append(c.changes, op), append(f.receiving, op)
-			f.receipts[change.Value] = cmp.Or(f.receipts[change.Value], op)
+			if f.receipts[change.Value] == nil {
+				f.receipts[change.Value], f.areOriginals[op] = op, c.from() == 1
+			}
 		case op.Function != receiveFunction.name:
 			f.writes, f.writers[valueOf(op)] = append(f.writes, op), op
 		}
@@ -72,6 +77,12 @@ func (f *feed) positionOf(write *history.Operation) int64 {
 		return change.Position
 	}
 	return at
+}
+
+// mayBeCopy reports whether the position of a write may be that of a later copy, because only a subscriber that has
+// missed the beginning of the stream has told it.
+func (f *feed) mayBeCopy(write *history.Operation) bool {
+	return f.AtLeastOnce && outputOf[position](write) == 0 && !f.areOriginals[f.receipts[valueOf(write)]]
 }
 
 func (s *stream) judge(h hearing) verdict {
@@ -100,13 +111,34 @@ func (s *stream) judgeEnd(h hearing, since int) verdict {
 		change, _ := receivedBy(receipt)
 		return f.writers[change.Value] != nil && f.writers[change.Value].ID >= since
 	}
-	isStarting := slices.ContainsFunc(s.subscribers, func(sub *subscriber) bool { return sub.mustStartOver })
+	isStarting := slices.ContainsFunc(s.subscribers, func(sub *subscriber) bool { return sub.isStarting })
 	for _, c := range f.current() {
 		if isStarting || !slices.ContainsFunc(c.changes, isNew) {
 			return f.silence(c, f.writes[len(f.writes)-1])
 		}
+		if write := f.lostSinceRestart(c); write != nil {
+			return disorderOfChanges(missedChange, contradiction{c.last.Process + " has not got this write", valueOf(write), write, c.changes[len(c.changes)-1]})
+		}
 	}
 	return verdict{}
+}
+
+// lostSinceRestart is for a run whose order is not checked to its end. It returns a write that must last, and that a chain
+// with the whole stream has passed over. It may return nil.
+func (f *feed) lostSinceRestart(c *chain) *history.Operation {
+	if f.cluster.orderEnd() == nil || c.from() != 1 {
+		return nil
+	}
+	has := map[string]bool{"": true} // a delete has no value
+	for _, op := range c.changes {
+		has[f.changeOf(op).Value] = true
+	}
+	for _, write := range f.writes {
+		if write.Status == history.OK && f.cluster.mustLast(write) && !has[valueOf(write)] && f.isBefore(write, c.changes[len(c.changes)-1]) {
+			return write
+		}
+	}
+	return nil
 }
 
 // without leaves out the change of a value, or else all deletes.
@@ -198,7 +230,7 @@ func (b *firstBreach) Fail(check, format string, args ...any) {
 
 // replayWrites tells the checker of the calls and the returns of the confirmed writes, in their order.
 func (f *feed) replayWrites(checker *revision.Checker, breach *firstBreach) {
-	placed := slices.DeleteFunc(slices.Clone(f.writes), func(op *history.Operation) bool { return f.positionOf(op) == 0 })
+	placed := slices.DeleteFunc(slices.Clone(f.writes), func(op *history.Operation) bool { return f.positionOf(op) == 0 || f.mayBeCopy(op) })
 	returns := slices.SortedStableFunc(slices.Values(placed), func(a, b *history.Operation) int { return cmp.Compare(a.Return.Event, b.Return.Event) })
 	requests := map[*history.Operation]*revision.Request{}
 	for _, op := range returns {
@@ -273,7 +305,10 @@ func (f *feed) unplaced(c *chain) *history.Operation {
 	if len(c.changes) == 0 {
 		return nil
 	}
-	first := f.writers[f.changeOf(c.changes[0]).Value]
+	first := f.writers[f.changeOf(c.changes[0]).Value] // the chain has each write that begins after it
+	if f.AtLeastOnce {                                 // the chain may begin with a late copy
+		first = c.changes[0]
+	}
 	for _, write := range f.writes {
 		isCovered := c.from() == 1 || first != nil && first.Status == history.OK && first.Return.Event < write.Invoke.Event
 		if write.Function == publishFunction.name && write.Status == history.OK && f.positionOf(write) == 0 && isCovered {

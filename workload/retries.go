@@ -18,7 +18,7 @@ import (
 // might have been lost. They repeat no swap and no take, so w cannot be a [Lock], [Transactions] or an [Admin].
 //
 // window is how long the system remembers a request, and 0 means forever. A request is repeated only if all faults end within the
-// first half of its window, because a fault can delay a message.
+// first half of its window, because a fault can delay a message. Without [Persistence], clients repeat only after the faults.
 func Deduplicated(w Workload, window time.Duration) Workload { return deduplicated{w, window} }
 
 type deduplicated struct {
@@ -64,8 +64,12 @@ func (c *cluster) noteSent(op operation, r result) {
 	}
 }
 
-// mayRepeat reports whether the system still remembers a write when its repeat arrives.
+// mayRepeat reports whether the system still remembers a write when its repeat arrives. A system in memory may forget it in
+// any crash, also while the repeat is on its way.
 func (c *cluster) mayRepeat(w *sentWrite) bool {
+	if !c.opt.promises(Persistence) && (c.now() < c.quiet() || !c.mustLast(w.first)) {
+		return false
+	}
 	window := c.retries.windows[w.object]
 	return window == 0 || max(c.quiet(), c.now())-w.first.Invoke.Time < window/2
 }
@@ -128,10 +132,10 @@ func (a *audit) repeatOldWrites() bool {
 	const most = 8
 	var chosen []*sentWrite
 	a.simulator(func() {
-		for some := range slices.Chunk(a.retries.sent, len(a.retries.sent)/most+1) {
+		remembered := slices.DeleteFunc(slices.Clone(a.retries.sent), func(w *sentWrite) bool { return !a.mayRepeat(w) })
+		for some := range slices.Chunk(remembered, len(remembered)/most+1) {
 			chosen = append(chosen, some[0])
 		}
-		chosen = slices.DeleteFunc(chosen, func(w *sentWrite) bool { return !a.mayRepeat(w) })
 	})
 	survivors := a.survivors()
 	if len(survivors) == 0 {

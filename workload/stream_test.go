@@ -68,3 +68,53 @@ func TestAtLeastOnce(t *testing.T) {
 		})
 	}
 }
+
+func TestLateCopiesOfWritesWithoutPositions(t *testing.T) {
+	wantVerdict(t, 4, "", func(w *faultline.World) {
+		stream := addFronts(w, func(f *front, c command) reply {
+			if c.Do == "publish" && f.now() > 2*time.Second && f.node.Name() == "n2" {
+				f.node.AfterFunc(200*time.Millisecond, func() { f.apply(c) })
+			}
+			f.agreed.compacted = max(f.agreed.position()-10, 0)
+			return f.apply(c)
+		}).blindStream()
+		stream.AtLeastOnce = true
+		workload.Add(w, withoutFailover, stream)
+		w.Faults(nil)
+	})
+}
+
+func TestSystemsInMemory(t *testing.T) {
+	stream := func(s *store) workload.Workload { return s.stream() }
+	for _, c := range []struct {
+		name, want  string
+		workload    func(*store) workload.Workload
+		dropsWrites bool // after the restart
+	}{
+		{name: "positions begin again", workload: stream},
+		{name: "a later write is lost", workload: stream, dropsWrites: true, want: "a subscriber misses a change"},
+		{name: "requests are forgotten", workload: func(s *store) workload.Workload { return workload.Deduplicated(withRequestIDs(s)["keys"], 0) }},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			wantVerdict(t, 3, c.want, func(w *faultline.World) {
+				boot, known := 1, map[string]bool{}
+				s := addFronts(w, func(f *front, request command) reply {
+					if latest := f.node.Sim().Node("n3").Boot(); latest > boot {
+						boot, known, f.agreed = latest, map[string]bool{}, newState()
+					}
+					isDropped := c.dropsWrites && boot > 1 && request.Do == "publish" && f.now() < 5*time.Second
+					if isDropped || known[request.Old] {
+						return reply{}
+					}
+					known[request.Old] = request.Old != ""
+					return f.apply(request)
+				})
+				opt := withoutFailover
+				opt.Without, opt.Within = opt.Without|workload.Persistence, 30*time.Second
+				workload.Add(w, opt, c.workload(s))
+				w.Faults(nil)
+				w.Script(killOf("n3"))
+			})
+		})
+	}
+}

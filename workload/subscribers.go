@@ -34,6 +34,7 @@ type subscriber struct {
 	isSuspect bool
 
 	mustStartOver bool
+	isStarting    bool // it must start over, or has not subscribed since
 	staysHome     bool
 }
 
@@ -151,7 +152,7 @@ func (sub *subscriber) subscribe(me *caller) error {
 	me.simulator(func() {
 		in = input{sub.node, subscription{sub.next, sub.chain}}
 		span = sub.record(me, subscribeFunction, in)
-		sub.hasRead, sub.isSuspect, sub.heardAt = false, false, me.now()
+		sub.hasRead, sub.isSuspect, sub.heardAt, sub.isStarting = false, false, me.now(), sub.mustStartOver
 		if server = me.parts.Sim.Node(sub.node); server != nil {
 			boot = server.Boot()
 		}
@@ -252,10 +253,10 @@ func (sub *subscriber) prepareNext(err error) {
 }
 
 // startOver makes the subscriber read the whole stream again at its own server. It stays there if each healthy server has
-// served subscribers in the first run.
+// served subscribers in the first run. The subscriber that roams goes on instead, unless a crash may have reset the positions.
 func (sub *subscriber) startOver() {
-	if !sub.FromNow && !sub.roams {
-		sub.mustStartOver = true
+	if !sub.FromNow && (!sub.roams || sub.cluster.orderEnd() != nil) {
+		sub.mustStartOver, sub.isStarting = true, true
 		sub.staysHome = sub.cluster.lessons.subscribesEverywhere && !sub.cluster.parts.Draws.UsesSeed()
 	}
 }
