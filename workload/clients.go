@@ -80,7 +80,7 @@ func (c *cluster) roamingRole() role {
 	node, redirect, isLost := c.names[0], "", false
 	return role{
 		demand: func() int {
-			if isLost || !c.outages.hasWritten {
+			if isLost || !c.outages.hasWritten || c.outages.isWriteOverdue() {
 				return pace.roundsAtFullSpeed()
 			}
 			return pace.rounds()

@@ -1,9 +1,11 @@
 package workload_test
 
 import (
+	"slices"
 	"testing"
 	"time"
 
+	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
 	"github.com/hmdsefi/faultline/workload"
 )
@@ -57,4 +59,19 @@ func TestTightLimitsPass(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestFewUnluckyWritesAreNoStall(t *testing.T) {
+	faultline.Run(t, faultline.Options{Seeds: 6, Duration: 12 * time.Minute}, func(w *faultline.World) {
+		s := addFronts(w, func(f *front, c command) reply {
+			isOnN3 := func(step workload.Step) bool { return ownerOf(step.Key) == "n3" }
+			if slices.ContainsFunc(c.Steps, isOnN3) && !w.Sim().Node("n3").Alive() {
+				return reply{Refusal: "a shard is away"}
+			}
+			return f.apply(c)
+		})
+		workload.Add(w, workload.Options{Takeover: time.Second / 2}, s.workloads("lists")...)
+		w.Faults(nil)
+		w.Script(fault.Fault{Kind: fault.Kill, Target: fault.Target{Nodes: []string{"n3"}}, At: time.Second, For: 8 * time.Minute})
+	})
 }

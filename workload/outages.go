@@ -24,6 +24,7 @@ type outages struct {
 	firstFault   time.Duration // 0 before it
 	stirredAt    time.Duration // the last change of any fault, or the last takeover
 	confirmedAt  time.Duration // of the latest write
+	isFailing    bool          // a write has failed since then
 	silenceEnded time.Duration // when clients have last gone back to work
 	hung         []string      // see [cluster.hungDisks]
 	hangEnded    time.Duration // when that list has last become empty
@@ -221,7 +222,7 @@ func (o *outages) noteWrite(f function, op result) {
 	if !f.isContended {
 		o.refuses[at] = op.Status == history.Fail || op.isIdle
 	}
-	if op.Status != history.OK {
+	if o.isFailing = op.Status != history.OK; o.isFailing {
 		return
 	}
 	o.confirmedAt = o.now()
@@ -237,6 +238,12 @@ func (o *outages) noteWrite(f function, op result) {
 	o.hasWritten, o.stirredAt = true, o.now()
 	o.bursts[at] += o.backlog
 	o.probeAll()
+}
+
+// isWriteOverdue reports whether writes have failed for half of the bound on progress. Clients may have slowed down so much that
+// their few writes have only been unlucky, as on a shard that is away. So the verdict needs many more writes.
+func (o *outages) isWriteOverdue() bool {
+	return o.progress != nil && o.isFailing && !o.isSilent && o.now()-o.confirmedAt > o.times.within/2
 }
 
 // backoff returns how long a backoff can have grown until a moment, if the test has not set its own bound.
