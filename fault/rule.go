@@ -240,7 +240,7 @@ func (r *Rule) validate() error {
 	case r.Every <= 0 && !r.isForSearch():
 		return fmt.Errorf("Every is %v; it must be positive", r.Every)
 	case r.Most < 0 || r.Most > maxPlanned:
-		return fmt.Errorf("Most is %d; it must be within [0, %d]", r.Most, maxPlanned)
+		return fmt.Errorf("the field Most is %d; it must be within [0, %d]", r.Most, maxPlanned)
 	case r.For.Min < 0 || r.For.Max < r.For.Min:
 		return fmt.Errorf("For is %v to %v; it must be an ascending range of durations that are not negative", r.For.Min, r.For.Max)
 	case r.Rate.Max < r.Rate.Min:

@@ -112,10 +112,10 @@ type divisible interface {
 	without(ops []*history.Operation, blamed *history.Operation) []*history.Operation
 }
 
-// verdictsOf returns the verdict of an object, if it stands. Keys are independent and can have different causes, so it
-// judges them again without the key that was to blame.
+// verdictsOf returns the verdict of an object, if it stands. Keys and changes can have different causes, so it
+// judges the object again without the part that was to blame.
 func (a *audit) verdictsOf(o object, stands func(verdict) bool) (all []verdict) {
-	_, hasKeys := o.(*keys)
+	parts, isDivisible := o.(divisible)
 	for h := a.hearingOf(o); len(all) < mostForOneObject; {
 		found := h.judge(o)
 		if !stands(found) {
@@ -123,10 +123,10 @@ func (a *audit) verdictsOf(o object, stands func(verdict) bool) (all []verdict) 
 		}
 		all = append(all, found)
 		ops := blamedBy(found.err)
-		if !hasKeys || len(ops) == 0 {
+		if !isDivisible || len(ops) == 0 {
 			break
 		}
-		h.ops = slices.DeleteFunc(h.ops, func(op *history.Operation) bool { return keyOf(op) == keyOf(ops[0]) })
+		h.ops = parts.without(h.ops, ops[0])
 	}
 	return all
 }

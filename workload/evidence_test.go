@@ -1,15 +1,7 @@
 package workload_test
 
-import (
-	"os"
-	"os/exec"
-	"regexp"
-	"testing"
+import "testing"
 
-	"github.com/hmdsefi/faultline/faultline"
-)
-
-// TestValuesOfCallbackNodesAreFollowed runs each failing test in a process of its own.
 func TestValuesOfCallbackNodesAreFollowed(t *testing.T) {
 	const line = ` \(store_test\.go:\d+\)`
 	for _, c := range []struct {
@@ -29,16 +21,6 @@ func TestValuesOfCallbackNodesAreFollowed(t *testing.T) {
 			`responded to dequeue\(\) with (item\S+) .*` + line + `(?s).*confirmed enqueue\(item.*responded to dequeue.*responded to dequeue`,
 		},
 	} {
-		t.Run(c.name, func(t *testing.T) {
-			if os.Getenv("IS_CHILD") != "" {
-				faultline.Run(t, faultline.Options{}, c.setup)
-				return
-			}
-			child := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
-			child.Env = append(child.Environ(), "IS_CHILD=1", "FAULTLINE_ARTIFACTS=off", "FAULTLINE_SHRINK=off", "FAULTLINE_BUDGET=1s", "FAULTLINE_KEEP_GOING=0")
-			if output, _ := child.CombinedOutput(); !regexp.MustCompile(c.says).Match(output) {
-				t.Errorf("the output lacks %s\n%s", c.says, output)
-			}
-		})
+		t.Run(c.name, func(t *testing.T) { wantStory(t, c.says, c.setup) })
 	}
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/hmdsefi/faultline/history"
 )
 
-// levelled is an object whose reads follow [Options.Level].
-type levelled interface {
+// leveled is an object whose reads follow [Options.Level].
+type leveled interface {
 	// isRead reports whether an operation has only looked at the object.
 	isRead(op *history.Operation) bool
 	// checkWritten checks that reads return only what was written.
@@ -35,7 +35,7 @@ func levelChecks(l Level) []string {
 }
 
 // climb judges an object by each level in turn, up to the level that the test promises.
-func (h hearing) climb(o levelled) verdict {
+func (h hearing) climb(o leveled) verdict {
 	if found := h.judgeValues(o); found.err != nil || h.readings == nil {
 		return found
 	}
@@ -50,7 +50,7 @@ func (h hearing) climb(o levelled) verdict {
 }
 
 // judgeValues demands that reads return only what was written.
-func (h hearing) judgeValues(o levelled) verdict {
+func (h hearing) judgeValues(o leveled) verdict {
 	err := o.checkWritten(slices.Values(h.ops))
 	switch {
 	case err == nil:
@@ -74,7 +74,7 @@ func refusedButDone(err error) verdict {
 }
 
 // judgeOrder demands that the writes have one order, and at the level [Linearizable] that no read is stale.
-func (h hearing) judgeOrder(o levelled) verdict {
+func (h hearing) judgeOrder(o leveled) verdict {
 	var stale error
 	if h.opt.Level == Linearizable {
 		if stale = h.checkOrder(o, func(*history.Operation) bool { return true }); stale == nil {
@@ -96,7 +96,7 @@ func (h hearing) judgeOrder(o levelled) verdict {
 }
 
 // checkOrder checks that the history is linearizable, if the reads that are not fresh may return any earlier state.
-func (h hearing) checkOrder(o levelled, isFresh func(*history.Operation) bool) error {
+func (h hearing) checkOrder(o leveled, isFresh func(*history.Operation) bool) error {
 	undecided := func(string) { h.isUndecided = true }
 	linearize := func(m linear.Model, ops operations) error {
 		return linear.Checker{Model: m, Steps: searchSteps, AllowUnknown: true}.CheckExcusing(ops, undecided)

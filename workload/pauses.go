@@ -76,7 +76,7 @@ func (r *rehearsal) pausePairs(pool []*kernel.Node) {
 	tried, hasWorked, hasStalled := 0, false, false
 	for i, first := range pool {
 		for _, second := range pool[i+1:] {
-			if tried++; tried <= mostPairs && !(hasWorked && hasStalled) {
+			if tried++; tried <= mostPairs && (!hasWorked || !hasStalled) {
 				seen := r.pause(r.stallLimit(), first, second)
 				hasWorked, hasStalled = hasWorked || seen.first > 0, hasStalled || len(seen.stalled) > 0
 			}

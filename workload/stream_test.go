@@ -1,6 +1,7 @@
 package workload_test
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -117,4 +118,21 @@ func TestSystemsInMemory(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestFrequentGapHidesNoOtherGap(t *testing.T) {
+	wantStory(t, `(?s)misses a delete.*misses a change: n\d responded to receive`, func(w *faultline.World) {
+		s := addFronts(w, func(f *front, c command) reply {
+			r := f.apply(c)
+			r.Changes = slices.DeleteFunc(r.Changes, func(change workload.Change) bool {
+				return f.node.Name() == "n2" && change.Position > 6 && change.Value == "" || f.node.Name() == "n3" && change.Position%20 == 0
+			})
+			return r
+		})
+		opt := withoutFailover
+		opt.Within = 5 * time.Second
+		workload.Add(w, opt, s.stream())
+		w.Faults(nil)
+		w.Script(killOf("n3"))
+	})
 }
