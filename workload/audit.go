@@ -219,7 +219,7 @@ func (a *audit) readServers(s *survey) verdict {
 	mustServe := a.mustServe()
 	for ; len(a.undos) > 0 && mustServe; a.undos = a.undos[1:] {
 		if got := a.callAny(0, a.undos[0]); got.err != nil {
-			return a.late(checkResponds, "a membership change cannot be undone", errors.New(got.String()))
+			return a.late(checkResponds, "a membership change cannot be undone", blame(errors.New(got.String()), got.Operation))
 		}
 	}
 	if err := a.finishChanges(); err != nil && mustServe {

@@ -93,6 +93,20 @@ func (d *dossier) deriveContradiction(v *run.Violation, witness *history.Operati
 	v.Others = d.calls(slices.DeleteFunc(d.blamed, isTold))
 }
 
+// addRepeat adds the latest repeat of the write that a wrong response shows, because that may have taken effect again.
+func (d *dossier) addRepeat(v *run.Violation) {
+	i := slices.IndexFunc(d.retries.sent, func(w *sentWrite) bool { return v.Shown != nil && w.first.ID == v.Shown.ID })
+	if i < 0 || v.Witness == nil {
+		return
+	}
+	for _, repeat := range slices.Backward(d.retries.sent[i].repeats) {
+		if repeat.Status != history.Fail && repeat.Invoke.Event < v.Witness.Return.Event {
+			v.Others = slices.Insert(v.Others, 0, *d.call(repeat))
+			return
+		}
+	}
+}
+
 // addGists says what matters in the outputs of a violation that are too long to quote.
 func (d *dossier) addGists(v *run.Violation) {
 	if v.Witness == nil {
@@ -106,10 +120,8 @@ func (d *dossier) addGists(v *run.Violation) {
 		values := d.shows(c.Operation)
 		count := human.Plural(len(values), "value")
 		switch pages := pagesUpTo(c.Operation); {
-		case len(pages) > 1 && v.Shown == nil && v.Missed != nil:
-			c.Gist = fmt.Sprintf("the last of %d pages, none of which had %s", len(pages), v.Missed.Value)
-		case len(pages) > 0 && v.Shown != nil && slices.Contains(values, v.Shown.Value):
-			c.Gist = count + ", including " + v.Shown.Value
+		case len(pages) > 0:
+			c.Gist = gistOfPage(c, len(pages), values, v)
 		case len(values) > 1 && v.Missed != nil && slices.Contains(values, v.Missed.Value):
 			c.Gist = count + ", including " + v.Missed.Value
 		case len(values) > 1 && v.Missed != nil && v.Missed.Value != "":
@@ -120,6 +132,22 @@ func (d *dossier) addGists(v *run.Violation) {
 			c.Gist = whereItDiffers(c, calls)
 		}
 	}
+}
+
+// gistOfPage says whether a page, or its listing so far, has the value that a violation is about. It may return "".
+func gistOfPage(c *run.Call, pages int, listed []string, v *run.Violation) string {
+	write := cmp.Or(v.Shown, v.Missed)
+	switch {
+	case write == nil || write.Value == "" || len(listed) == 0:
+		return ""
+	case slices.Contains(valuesOf(c.Output), write.Value):
+		return "a page that had " + write.Value
+	case slices.Contains(listed, write.Value):
+		return "the end of a listing that had " + write.Value
+	case pages > 1:
+		return fmt.Sprintf("the last of %d pages, none of which had %s", pages, write.Value)
+	}
+	return "a page without " + write.Value
 }
 
 // whereItDiffers returns the part of a long output at which another output first differs. It returns "" for a short output.
@@ -158,9 +186,14 @@ func removes(op *history.Operation) bool {
 	return slices.Contains([]string{dequeueFunction.name, releaseFunction.name, removeFunction.name, retractFunction.name}, op.Function)
 }
 
-// shows returns the values in the output of an operation. A digest of the whole state may have any of them.
+// shows returns the values in the output of an operation. A page stands for its listing so far. A digest of the whole state may
+// have any of them.
 func (d *dossier) shows(op *history.Operation) (values []string) {
-	for _, text := range valuesOf(op.Output) {
+	texts := valuesOf(op.Output)
+	if _, isPage := op.Output.(page); isPage {
+		texts = listingOf(op).distinct()
+	}
+	for _, text := range texts {
 		if _, isKnown := d.records[op.ID]; isKnown && d.sources[text] != nil {
 			values = append(values, text)
 		} else if !isKnown {
@@ -207,7 +240,7 @@ func (d *dossier) witness(check string) *history.Operation {
 	return latest
 }
 
-// freshness ranks a read by its latest write and then by its length. A read without values stands for the latest removal.
+// freshness ranks a read by its latest write and then by its length. A read of a key without a value stands for the latest removal.
 func (d *dossier) freshness(read *history.Operation) []int {
 	latest, values := 0, d.shows(read)
 	for _, value := range values {
@@ -217,7 +250,7 @@ func (d *dossier) freshness(read *history.Operation) []int {
 		return []int{int(count)}
 	}
 	for _, op := range d.related(read) {
-		if len(values) == 0 && d.changes(op) && d.valueOf(op) == "" {
+		if len(values) == 0 && !isLastPage(read) && d.changes(op) && d.valueOf(op) == "" {
 			latest = max(latest, op.ID)
 		}
 	}

@@ -159,6 +159,7 @@ func (c *cluster) violationOf(found verdict) run.Violation {
 	} else if witness := d.witness(found.check); witness != nil {
 		d.deriveContradiction(&v, witness)
 	}
+	d.addRepeat(&v)
 	d.addGists(&v)
 	return v
 }

@@ -247,7 +247,7 @@ func (c *caller) continueChange(round int, lingers time.Duration) error {
 	}
 	got := c.callAny(round, c.roster.operation(*ch))
 	if got.Status != history.OK {
-		return errors.New(got.String())
+		return blame(errors.New(got.String()), got.Operation)
 	}
 	c.simulator(func() {
 		if c.roster.pending != ch { // the audit and the operator have both made it

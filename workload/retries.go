@@ -49,7 +49,8 @@ type retries struct {
 // sentWrite is a write that may have taken effect.
 type sentWrite struct {
 	operation
-	first *history.Operation
+	first   *history.Operation
+	repeats []*history.Operation // that have ended
 }
 
 // noteSent takes a call that has ended.
@@ -58,7 +59,7 @@ func (c *cluster) noteSent(op operation, r result) {
 	if !deduplicates || !op.function.isRepeatable || r.Status == history.Fail {
 		return
 	}
-	w := &sentWrite{op, r.Operation}
+	w := &sentWrite{operation: op, first: r.Operation}
 	if c.retries.sent = append(c.retries.sent, w); r.Status == history.Unknown && !r.isIdle {
 		c.retries.unsure = append(c.retries.unsure, w)
 	}
@@ -102,11 +103,16 @@ func (c *caller) repeatWrite(round int, w *sentWrite, node string) {
 	again := w.operation
 	again.function = function{name: "repeat-" + w.function.name, field: w.function.field}
 	again.repeats = w.first
-	got := c.call(round, again, node)
+	send := func(to string) result {
+		got := c.call(round, again, to)
+		c.simulator(func() { w.repeats = append(w.repeats, got.Operation) })
+		return got
+	}
+	got := send(node)
 	var accepting string
 	c.simulator(func() { accepting = cmp.Or(got.redirect, c.accepting()) })
 	if got.isAnswered && accepting != node {
-		got = c.call(round, again, accepting)
+		got = send(accepting)
 	}
 	if got.Status == history.OK {
 		c.simulator(func() { c.confirmLate(w.first, got.Operation) })

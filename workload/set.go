@@ -125,6 +125,9 @@ func pagesUpTo(op *history.Operation) (pages []*history.Operation) {
 	return pages
 }
 
+// distinct returns the members in sorted order, each of them once.
+func (l listing) distinct() []string { return slices.Compact(slices.Sorted(slices.Values(l.members))) }
+
 // pagesWith returns the pages that have a member.
 func (l listing) pagesWith(member string) []*history.Operation {
 	return slices.DeleteFunc(pagesUpTo(l.last), func(p *history.Operation) bool { return !slices.Contains(outputOf[page](p).Members, member) })
@@ -253,7 +256,7 @@ func (s *set) compareListing(r *rehearsal, want []string, after string, waited t
 	if got.err != nil {
 		return fmt.Errorf("%s fails after %v:\n%s", listFunction.field, waited, r.describe(got))
 	}
-	members := slices.Compact(slices.Sorted(slices.Values(listingOf(got.Operation).members)))
+	members := listingOf(got.Operation).distinct()
 	if !isLastPage(got.Operation) || !slices.Equal(members, slices.Sorted(slices.Values(want))) {
 		return fmt.Errorf("the pages of %s do not have %q %s, but %q; this is their last call after %v:\n%s",
 			listFunction.field, want, after, members, waited, r.describe(got))
@@ -271,7 +274,7 @@ func (s *set) parts() []part {
 			}
 			v.client.simulator(func() { request = s.nextPage(got.Operation) })
 		}
-		return entries(slices.Compact(slices.Sorted(slices.Values(listingOf(got.Operation).members)))), nil
+		return entries(listingOf(got.Operation).distinct()), nil
 	}}}
 }
 

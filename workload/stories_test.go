@@ -44,7 +44,7 @@ func TestStoriesNameWhatIsWrong(t *testing.T) {
 		serve      func(*front, command) reply
 	}{
 		{
-			"a cycle", `faultline: transactions break strict serializable\n(?s).*T1 is before T2`,
+			"a cycle", `faultline: transactions break strict serializable\n(?s).*n\d responded to query.*T1 is before T2`,
 			func(s *store) workload.Workload { return s.transactions(isolation.StrictSerializable, false) },
 			func(f *front, c command) reply {
 				if f.now() < 5*time.Second && !slices.ContainsFunc(c.Steps, func(s workload.Step) bool { return s.Do != workload.Read }) {
@@ -54,7 +54,7 @@ func TestStoriesNameWhatIsWrong(t *testing.T) {
 			},
 		},
 		{
-			"pages overlap", `a listing has a member twice: n\d responded to list\(page 2 .* including member`, set,
+			"pages overlap", `a listing has a member twice: n\d responded to list\(page 2 .* a page that had member`, set,
 			func(f *front, c command) reply {
 				r := f.apply(c)
 				if r.Text != "" {
@@ -72,6 +72,20 @@ func TestStoriesNameWhatIsWrong(t *testing.T) {
 				}
 				return r
 			},
+		},
+		{
+			"an empty replica", `different values: n2 responded to list\(page 1\) with \[\]`, set,
+			func(f *front, c command) reply {
+				if c.Do == "list" && f.node.Name() == "n2" {
+					return reply{}
+				}
+				return f.apply(c)
+			},
+		},
+		{
+			"a repeat", `a write has taken effect twice.*\n(.*\n)*.*n\d responded to repeat-append\(entry`,
+			func(s *store) workload.Workload { return workload.Deduplicated(s.log(), 0) },
+			(*front).apply,
 		},
 		{
 			"an old position", `a write gets an old position.*\n(.*\n)*.*no unique value of the workload is missing`,

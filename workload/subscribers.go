@@ -138,6 +138,9 @@ func (r received) String() string {
 	if r.Value == "" {
 		return fmt.Sprintf("the delete of %s at position %d", r.Key, r.Position)
 	}
+	if !strings.HasPrefix(r.Value, r.Key+"-") {
+		return fmt.Sprintf("%s for the key %s at position %d", r.Value, r.Key, r.Position)
+	}
 	return fmt.Sprintf("%s at position %d", r.Value, r.Position)
 }
 

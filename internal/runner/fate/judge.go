@@ -63,6 +63,8 @@ func (f *Follower) judge(v run.Violation, left *run.Evidence) run.Fate {
 	case v.Missed != nil:
 		q.tellConfirmation()
 		q.Suspects = nodesOf(v.Others)
+	default: // some responses are wrong only together
+		q.tellOthers()
 	}
 	return q.finish()
 }
