@@ -179,6 +179,8 @@ func (f *fleet) changeMembers(name string, c command) reply {
 	switch {
 	case f.isStuck:
 		return reply{Refusal: "a change is in progress"}
+	case c.Do == "remove" && c.Value == "coordinator":
+		panic("the coordinator is taken for a member")
 	case c.Do == "add" && slices.Contains(f.removed, c.Value):
 		panic("a removed server is added again")
 	case c.Do == "add" && !isMember:

@@ -205,11 +205,16 @@ func (c *cluster) removable() []*kernel.Node {
 	if r.api.Remove == nil || len(r.current) <= least {
 		return nil
 	}
-	candidates := except(r.current, r.spares)
+	candidates := c.withoutCoordinators(except(r.current, r.spares))
 	if sound := except(candidates, c.injector().Destroyed()); len(sound) < len(candidates) {
 		return except(candidates, sound)
 	}
 	return candidates
+}
+
+// withoutCoordinators leaves out the servers that never respond to a client, because no spare replaces those.
+func (c *cluster) withoutCoordinators(servers []*kernel.Node) []*kernel.Node {
+	return except(servers, slices.Concat(c.pools[1:]...))
 }
 
 // changeMembers is one round of the operator. Half of its removals take a server that is away, if there is one.
@@ -295,20 +300,25 @@ func (r *rehearsal) tryMembers() error {
 	if roster.api.Remove == nil {
 		return nil
 	}
-	if err := try(change{server: roster.founders[len(roster.founders)-1], removes: true}); err != nil {
+	r.simulator(func() { r.pools = r.findPools() })
+	founders := r.withoutCoordinators(roster.founders)
+	if len(founders) == 0 { // only other hosts have responded
+		return nil
+	}
+	if err := try(change{server: founders[len(founders)-1], removes: true}); err != nil {
 		return err
 	}
-	r.lessons.topology.mayShrink = len(roster.spares) == 0 || r.canShrink()
+	r.lessons.topology.mayShrink = len(roster.spares) == 0 || r.canShrink(founders)
 	return nil
 }
 
 // canShrink reports whether a cluster that has its first size lets another server go, and still works. A system with a
 // fixed number of copies may refuse.
-func (r *rehearsal) canShrink() bool {
-	if len(r.roster.founders) < 3 || r.opt.Quorum > 0 {
+func (r *rehearsal) canShrink(founders []*kernel.Node) bool {
+	if len(founders) < 3 || r.opt.Quorum > 0 {
 		return false
 	}
-	r.simulator(func() { r.roster.pending = &change{server: r.roster.founders[0], removes: true} })
+	r.simulator(func() { r.roster.pending = &change{server: founders[0], removes: true} })
 	for began := r.now(); r.finishChanges() != nil; r.client.Sleep(time.Second) {
 		if r.now()-began > r.stallLimit() {
 			return false

@@ -69,6 +69,7 @@ func (c fleetTest) run(t *testing.T, seeds int, add func(*faultline.World, bluep
 func TestOperations(t *testing.T) {
 	for _, c := range slices.Concat(operationTests, []fleetTest{
 		{"members of a fixed number", blueprint{spares: 1, keepsSize: true}, workload.Options{Level: workload.StaleReads}, ""},
+		{"members and a coordinator", blueprint{spares: 1, needsCoordinator: true}, workload.Options{}, ""},
 		{"members and damage", blueprint{spares: 2, onDamage: panics}, survives(workload.DamagedFiles), ""},
 		{"five servers and damage", blueprint{servers: 5, onDamage: panics}, survives(workload.DamagedFiles), ""},
 		{"shards and damage", blueprint{servers: 5, copies: 3, onDamage: panics}, survives(workload.DamagedFiles), ""},
