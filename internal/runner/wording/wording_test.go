@@ -47,7 +47,7 @@ func TestStrengthsInWords(t *testing.T) {
 		fault.Bandwidth: "125000 bytes a second, 4 may wait", fault.DropMessage: "vote, message number 4", fault.LoseReply: "vote, message number 4",
 		fault.HoldMessage: "vote, message number 4, by 30ms",
 		fault.SyncFail:    "12.5% of them", fault.WriteFail: "12.5% of them", fault.ReadFail: "12.5% of them",
-		fault.SlowDisk: "125000 times as long, up to 30ms more", fault.FullDisk: "125000 bytes left", fault.Corrupt: "125000 bits",
+		fault.SlowDisk: "125000 times as long, up to 30ms more", fault.FullDisk: "125000 bytes left", fault.Corrupt: "125000 bits, in up to 4 files",
 		fault.FileLimit:  "125000 descriptors left",
 		fault.Kill:       "with the call held up for 30ms",
 		fault.CutRequest: "after 4 bytes", fault.CutAnswer: "after 4 bytes", fault.HangUp: "after 30ms",
