@@ -37,7 +37,7 @@ func (w *World) Ready(probe Probe, nodes ...*Node) {
 		return
 	}
 	if probe == nil {
-		w.Sim().Misuse(errors.New("faultline: Ready is given no probe; use one such as faultline.Listens(8080)"))
+		w.Sim().Misuse(errors.New("faultline: Ready is given no readiness check; use one such as faultline.Listens(8080)"))
 	}
 	if len(nodes) == 0 {
 		w.parts.Startup.AddProbe(nil, probe)

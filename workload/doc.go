@@ -29,7 +29,7 @@
 //
 // The first run has no faults. It waits for the first election, and tries each function. If a function is wrong, the test
 // stops and shows the call. That run also learns where values stand in responses, and how healthy servers turn requests
-// away. It then pauses each server in turn to measure the takeover, from which all other times follow.
+// away. It then pauses each server in turn to measure the takeover time, from which all other times follow.
 //
 // In the other runs, some clients stay with their server while it is cut off or paused, and one client looks for a server that
 // accepts writes. They send bursts to both sides of a partition, and probe a server when it takes over or returns. After the faults
@@ -40,6 +40,5 @@
 //
 // # Limits
 //
-// No transaction reads a range. Progress counts a majority of all servers of the world, so drop it for a system
-// with shards or with servers of several kinds.
+// No transaction reads a range, and a test has at most one workload of each type.
 package workload

@@ -10,6 +10,25 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 )
 
+// An entry covers only the symptoms that were seen. These failures stay red:
+//
+//   - a field that the entry does not list, or that is wrong in another way;
+//   - an outage with another error, or after a fault in another step;
+//   - a shutdown that drops another request;
+//   - a failure that needs a milder fault, or a harsher fault and another cause, such as a missing sync;
+//   - a SQL statement of a new step that is sent twice.
+//
+// These stay green, so an entry can hide them:
+//
+//   - a second bug that makes the same field of the same step wrong in the same way;
+//   - a second outage with the same response in the same step, unless the program exits or a SQL statement fails;
+//   - the same symptom after a harsher fault, or from a new step in the same code. A sweep can still report that step,
+//     because its random faults do not show which code has failed.
+//
+// The parts "repeated", "extra" and "missing" name lists with copies of an item, with other items, or without an item.
+// "too-high", "too-low" and "changed" name the other wrong fields. "lost" says that the step has had no effect, and "during"
+// names the requests that were disturbed, if nothing but a response identifies an outage.
+
 // The entry of a scenario's finding is its [Cause]. It has one of these forms:
 //
 //	TEST | trigger: race | promise "are serial" | steps "PUT /a" | too-low "x in GET /a" "y in GET /a"
@@ -205,7 +224,7 @@ func ParseCause(signature string) (Cause, error) {
 	name := strings.TrimPrefix(parts[1], triggerField)
 	c := Cause{Trigger: Trigger(slices.Index(triggerNames, name))}
 	if c.Trigger < 0 {
-		return c, fmt.Errorf("%q is no trigger; the triggers are %q", Excerpt(name), triggerNames)
+		return c, fmt.Errorf("%q cannot follow %q; use one of %q", Excerpt(name), triggerField, triggerNames)
 	}
 	for _, part := range parts[2:] {
 		key, rest, _ := strings.Cut(part, " ")

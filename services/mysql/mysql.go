@@ -46,7 +46,7 @@ type Options struct {
 	// the files that the Docker images find in /docker-entrypoint-initdb.d.
 	Scripts []string
 	// Migrations is a .sql file, or a directory of migrations in the layout of a common tool, such as
-	// golang-migrate, goose or Flyway. docs/databases.md says which files apply, and in which order.
+	// golang-migrate, goose or Flyway. Its SQL files apply in the order of that tool.
 	// No table of versions is created: use Migrate if the program needs that table.
 	Migrations string
 	// Migrate runs the program's own migration code. dsn is a data source name for go-sql-driver/mysql,
@@ -84,7 +84,7 @@ func (o Options) sources() sqlnode.Sources {
 
 // A database's node has these points, for the triggers of scripted faults. Only transactions that
 // have written reach them. That includes single statements, and the implicit commit before DDL.
-// Some writes reach only AfterCommit; docs/databases.md lists them.
+// Some writes reach only AfterCommit; the module's README lists them.
 const (
 	// BeforeCommit is reached when a transaction is about to commit. If a fault ends its connection
 	// there, the transaction rolls back.

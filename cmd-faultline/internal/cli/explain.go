@@ -87,7 +87,7 @@ func (s *session) explain(dir string, o explainOptions) error {
 	if left := leftOut(c); left != "" {
 		out.print(left)
 	}
-	out.print(s.paint(dim, "\"caused by item 3\": item 3 triggered this one, for example by sending the message.\n\"after item 3\": item 3 came earlier on the same node, and may have had an influence."), "\n")
+	out.print(s.paint(dim, "\"caused by item 3\": item 3 has led to this one, for example by sending the message.\n\"after item 3\": item 3 came earlier on the same node, and may have had an influence."), "\n")
 	for i := range steps {
 		st := &steps[i]
 		text := fmt.Sprintf("%3d. %s", st.Number, st)

@@ -17,6 +17,12 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 )
 
+// A run ends at its first failure, so a frequent bug could hide the others. A seed that hits a known finding is therefore
+// repeated without the random faults that the finding needs. A bug that needs no fault still hides what comes after it.
+//
+// The search stops at a failure that replays cannot examine: a hang, a limit, a data race, nondeterminism, a call of t.Error or a
+// wrong setup. After the first finding, a run that calls t.Error may count as passed, because the test has failed already.
+
 // findings collects the failures that have a diagnosis, and groups them by their causes. Only after the search is it
 // known which failure of a group has the mildest trigger, see [TellAfterSearch].
 type findings struct {

@@ -16,7 +16,12 @@ import (
 )
 
 // An edit moves calls and changes their timing, so a recorded schedule can pass although its bug
-// is still there. Pins, faultline recheck and faultline replay therefore try the runs near it.
+// is still there. Pins, faultline recheck and faultline replay therefore try the runs near it:
+//
+//   - for a race of two steps, each of their overlaps;
+//   - for a fault at a call, that fault at the first calls of the same function, and then at each of today's calls;
+//   - for faults on the servers of a cluster, the same situation in today's system;
+//   - for any failure, schedules with the same faults and other random choices.
 
 // neighbors are the runs near a recorded schedule.
 type neighbors struct {

@@ -20,6 +20,16 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/run"
 )
 
+// The verdict on a finding is unclear in these cases:
+//
+//   - A run fails in a new way, or other findings end all runs.
+//   - Nothing has changed, or only the test's files have, and the finding has no line in them.
+//   - An environment variable that the test reads is missing, is new, or has another value.
+//   - The test has lost a step, a check, a promise or a fault that the finding needs (recheck_means.go).
+//   - The record of the finding lacks the evidence for these checks, or it is from an ordinary test.
+//
+// The files and variables that a test reads are known only if it has ordinary programs.
+
 // suspect is a finding that faultline recheck tries again.
 type suspect struct {
 	recheck.Finding

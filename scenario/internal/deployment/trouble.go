@@ -152,7 +152,7 @@ func (d *Deployment) Problem(hadFault bool) *judge.Trouble {
 	case len(w.exits) > 1 && !hasEnded:
 		p = w.exits[len(w.exits)-1]
 	case !hasEnded && why != nil && (p.Error == "" || p.Error != p.Refusal):
-		p.Error, p.Output = "it is running, but its probe fails: "+why.Error(), p.Error
+		p.Error, p.Output = "it is running, but its readiness check fails: "+why.Error(), p.Error
 	}
 	if p.Error == "" {
 		p.Error = "it exits without any output"

@@ -124,7 +124,7 @@ func adviceOnEvents(got *Reading, wrong []state.Difference) string {
 	case len(wrong) == 0, slices.ContainsFunc(wrong, isOfState), slices.ContainsFunc(wrong, state.Difference.IsEndOfStream):
 		return ""
 	case slices.ContainsFunc(wrong, isOfList):
-		return "\nif the service may merge events, mark the stream as Merged"
+		return "\nif the service may merge events, add Merged to the stream"
 	}
 	return fmt.Sprintf("\nif events may arrive in another order than their changes, add s.Ignore(%q)", state.LastEvent)
 }

@@ -62,9 +62,9 @@ func (l *learner) checkPlainRun(x *run.Result) error {
 	for i, got := range r.answers {
 		advice := "correct the step or the service"
 		if s.Steps[i].IsRefused {
-			advice = "a step that is marked as Refused must get a status from 400 to 499, or return an error"
+			advice = "a step with Refused must get a status from 400 to 499, or return an error"
 		} else if got.Reason == judge.Conflict {
-			advice += ", or mark the step as Refused"
+			advice += ", or add Refused to the step"
 		}
 		if !got.IsAsListed {
 			return refusalError(&s.Steps[i].Action, got, "without any fault; "+advice, x)

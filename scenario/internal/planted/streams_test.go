@@ -309,7 +309,7 @@ func TestMergedEventsNeedOneLine(t *testing.T) {
 				}
 			})
 		},
-		bug: `mark the stream as Merged`,
+		bug: `add Merged to the stream`,
 	}.check(t)
 }
 

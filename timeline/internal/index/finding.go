@@ -17,7 +17,7 @@ func (p *page) finding(f *artifact.Finding) {
 	p.printf(`<article id="finding-%d"><div class="facts"><a href="#finding-%[1]d">Finding %[1]d</a>`, f.Number)
 	p.printf(`<b class="harm">%s</b><span>in %s</span>`, f.Harm, human.Plural(f.Runs, "run"))
 	if f.Trigger != "" {
-		p.printf("<span>trigger: %s</span>", f.Trigger)
+		p.printf("<span>needs: %s</span>", f.Trigger)
 	}
 	p.printf(`<a class="up" href="#top">All findings</a></div><h2>%s</h2>`+"\n", f.Title)
 	summary := draw.Summary{Fates: f.Fates, ID: fmt.Sprint("finding-", f.Number)}

@@ -22,7 +22,7 @@ type nodeProbe struct {
 }
 
 func (p *nodeProbe) run(name string, boot int) {
-	p.err = cmp.Or(p.err, errors.New("its probe has not returned"))
+	p.err = cmp.Or(p.err, errors.New("its readiness check has not returned"))
 	if p.err = p.probe(name); p.err == nil {
 		p.boot = boot
 	}
