@@ -225,20 +225,18 @@ func TestTraceKinds(t *testing.T) {
 	}
 }
 
-// The table of kinds has every kind, in the order of the code.
+// The table of kinds has every kind, and no other.
 func TestKindsTable(t *testing.T) {
 	var got, want []string
-	for _, r := range rows(read(t, "reference/faults.md")) {
-		if len(r) == 4 && r[0] != "kind" && !strings.HasPrefix(r[0], "---") {
-			got = append(got, r[0])
-		}
+	_, section, _ := strings.Cut(read(t, "reference/faults.md"), "\n## Kinds\n")
+	section, _, _ = strings.Cut(section, "\n## ")
+	for _, r := range rows(section)[2:] {
+		got = append(got, strings.Split(r[1], ", ")...)
 	}
 	for _, k := range fault.Kinds() {
 		want = append(want, string(k))
 	}
-	if !slices.Equal(got, want) {
-		t.Errorf("the kinds are %v, want %v", got, want)
-	}
+	compare(t, "reference/faults.md", got, want)
 }
 
 // The table of default rules is what fault.Default returns.
@@ -336,8 +334,8 @@ func TestKindsOfFailure(t *testing.T) {
 	_, section, _ := strings.Cut(read(t, "failures.md"), "\n## Kinds of failure\n")
 	section, _, _ = strings.Cut(section, "\n## ")
 	for _, r := range rows(section) {
-		if len(r) == 3 && r[0] != "kind" && !strings.HasPrefix(r[0], "---") {
-			got = append(got, r[0])
+		if r[0] != "kind" && !strings.HasPrefix(r[0], "---") {
+			got = append(got, strings.Split(r[0], ", ")...)
 		}
 	}
 	slices.Sort(want)
