@@ -311,8 +311,8 @@ func TestNeverReady(t *testing.T) {
 			a, b := migrator(w, "a"), migrator(w, "b")
 			a.StartAfter(b.StartAfter(a.Nodes()...).Nodes()...)
 		},
-		"its readiness check has not returned":    func(w *faultline.World) { w.Ready(func(string) error { time.Sleep(time.Hour); return nil }) },
-		"the setup calls World.QuietAt": func(w *faultline.World) { migrator(w, "a"); w.QuietAt() },
+		"its readiness check has not returned": func(w *faultline.World) { w.Ready(func(string) error { time.Sleep(time.Hour); return nil }) },
+		"the setup calls World.QuietAt":        func(w *faultline.World) { migrator(w, "a"); w.QuietAt() },
 	} {
 		out, err := faultline.Once(faultline.Options{ColdStarts: 100}, 1, setup)
 		if out.Failure != nil && out.Failure.Kind == faultline.KindStartup {
