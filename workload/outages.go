@@ -28,6 +28,8 @@ type outages struct {
 	silenceEnded time.Duration // when clients have last gone back to work
 	hung         []string      // see [cluster.hungDisks]
 	hangEnded    time.Duration // when that list has last become empty
+	links        []bool        // for each pair of servers, whether the link from the first to the second is open
+	linksVersion uint64        // of the network, when links was filled
 
 	// These fields describe the current period.
 	period     uint64
@@ -136,15 +138,28 @@ func (o *outages) lookAtDisks() {
 }
 
 func (o *outages) currentShape() []bool {
-	shape := make([]bool, 0, len(o.servers)*len(o.servers))
+	o.lookAtLinks()
+	shape := make([]bool, 0, len(o.links))
 	for _, from := range o.servers {
+		isUp := from.State() == kernel.Up && !slices.Contains(o.hung, from.Name())
 		for _, to := range o.servers {
-			isUp := from.State() == kernel.Up && !slices.Contains(o.hung, from.Name())
-			isLinked := isUp && (from == to || o.parts.Machines.Net.Open(from.Name(), to.Name()))
-			shape = append(shape, isLinked || !o.isCalled(from) || !o.isCalled(to))
+			shape = append(shape, isUp && o.links[len(shape)] || !o.isCalled(from) || !o.isCalled(to))
 		}
 	}
 	return shape
+}
+
+func (o *outages) lookAtLinks() {
+	network := o.parts.Machines.Net
+	if o.links != nil && o.linksVersion == network.Version() {
+		return
+	}
+	o.links, o.linksVersion = o.links[:0], network.Version()
+	for _, from := range o.servers {
+		for _, to := range o.servers {
+			o.links = append(o.links, from == to || network.Open(from.Name(), to.Name()))
+		}
+	}
 }
 
 // isAway reports whether a server cannot exchange messages with a majority.

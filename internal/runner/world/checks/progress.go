@@ -204,6 +204,7 @@ func (p *progress) begin() {
 	for i := range p.links {
 		p.links[i] = make([]calm, len(p.peers))
 	}
+	p.lookAtLinks()
 	p.look()
 }
 
@@ -223,9 +224,12 @@ func (p *progress) changed(n *kernel.Node) bool {
 
 // look finds out since when enough is undisturbed.
 func (p *progress) look() {
-	now, net := p.machines.Sim.Now(), p.machines.Net
-	p.network, p.faults = net.Version(), p.machines.Injector.Changes()
-	for i, s := range p.peers[:p.servers] {
+	now := p.machines.Sim.Now()
+	if p.network != p.machines.Net.Version() {
+		p.lookAtLinks()
+	}
+	p.faults = p.machines.Injector.Changes()
+	for _, s := range p.peers[:p.servers] {
 		last, disturbed := p.machines.Injector.Disturbed(s.node)
 		if s.boot != s.node.Boot() {
 			last = now
@@ -233,10 +237,6 @@ func (p *progress) look() {
 		s.state, s.boot = s.node.State(), s.node.Boot()
 		s.note(disturbed || s.state != kernel.Up, now)
 		s.since = max(s.since, last)
-		for j, other := range p.peers {
-			a, b := s.node.Name(), other.node.Name()
-			p.links[i][j].note(net.Disturbed(a, b) || net.Disturbed(b, a), now)
-		}
 	}
 	if p.isOwn {
 		return
@@ -245,6 +245,17 @@ func (p *progress) look() {
 	for i := range p.servers {
 		if c := p.around(i); c.compare(p.enough) < 0 {
 			p.enough = c
+		}
+	}
+}
+
+func (p *progress) lookAtLinks() {
+	now, net := p.machines.Sim.Now(), p.machines.Net
+	p.network = net.Version()
+	for i, s := range p.peers[:p.servers] {
+		for j, other := range p.peers {
+			a, b := s.node.Name(), other.node.Name()
+			p.links[i][j].note(net.Disturbed(a, b) || net.Disturbed(b, a), now)
 		}
 	}
 }
