@@ -9,7 +9,6 @@ import (
 func TestReportsNameTheCause(t *testing.T) {
 	needs(t, "END_TO_END")
 	t.Setenv("FAULTLINE_ARTIFACTS", "off")
-	t.Setenv("FAULTLINE_SHRINK", "4s")
 	result, out := run(t, copyOf(t, "causes"), "--budget=200ms")
 	for test, want := range map[string]string{
 		"TestPollsForever":   `leak: a goroutine keeps ticking`,

@@ -111,6 +111,9 @@ func New(c Config) *Shrinker {
 		texts:   map[*fault.Schedule]operationTexts{c.Schedule: c.Operations}}
 }
 
+// isTiny reports whether the schedule has so few entries that a search is over within the least runs.
+func (s *Shrinker) isTiny() bool { return len(s.Schedule.Faults)+len(s.Schedule.Choices) < leastRuns }
+
 // Shrink returns the smallest schedule that it finds, with a recorded run of it. If there is none,
 // the note says why. If the budget is too small for a search, it returns the result of [Shrinker.Cut].
 func (s *Shrinker) Shrink() (*Result, string) {
@@ -119,7 +122,7 @@ func (s *Shrinker) Shrink() (*Result, string) {
 		work = cut.Run.Work()
 	}
 	switch {
-	case s.Start != nil || s.Fallback != nil || s.budget.affords(leastRuns, work):
+	case s.Start != nil || s.Fallback != nil || s.budget.affords(leastRuns, work), s.isTiny() && s.budget.affords(1, work):
 	case cut != nil:
 		return cut, ""
 	default:
