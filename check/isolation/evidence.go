@@ -14,18 +14,18 @@ func (s *solver) evidence(v, w int32) string {
 	if at >= 0 {
 		switch why := s.why[[2]int32{v, w}]; {
 		case why.read >= 0:
-			return fmt.Sprintf(", for op %d came after both and saw %s", s.txns[why.read].op.ID, shown(s.writes[w].value))
+			return fmt.Sprintf(", because op %d came after both and saw %s", s.txns[why.read].op.ID, shown(s.writes[w].value))
 		case why.forced:
-			return ", for the opposite order shows an anomaly, too"
+			return ", because the opposite order shows an anomaly, too"
 		}
 	}
 	switch {
 	case slices.ContainsFunc(s.reads, func(r read) bool { return r.txn == y && r.write == v }):
-		return ", for its transaction had read the same before it wrote"
+		return ", because its transaction had read the same before it wrote"
 	case s.order >= Session && first.Process == second.Process && comparePoints(first.Return, second.Invoke) <= 0:
-		return fmt.Sprintf(", for %s wrote one after the other", first.Process)
+		return fmt.Sprintf(", because %s wrote one after the other", first.Process)
 	case s.order == Realtime && first.Status == "ok" && comparePoints(first.Return, second.Invoke) < 0:
-		return fmt.Sprintf(", for op %d had returned before op %d was called", first.ID, second.ID)
+		return fmt.Sprintf(", because op %d had returned before op %d was called", first.ID, second.ID)
 	}
 	if at < 0 {
 		at = slices.IndexFunc(s.proof, func(e arc) bool { return e.kind == rw && e.a == v && e.b == w })
@@ -65,5 +65,5 @@ func (s *solver) path(x, y int32, arcs []arc) string {
 		}
 	}
 	slices.Reverse(ops)
-	return ", for " + strings.Join(ops, " comes before ")
+	return ", because " + strings.Join(ops, " comes before ")
 }

@@ -86,7 +86,7 @@ func TestVersions(t *testing.T) {
 	// A write that was acknowledged and is not in the log is not forgotten.
 	lost := scene(t, "a 1-2: write x 1 \n b 3-4: write x 2 \n c 5-6: read x 1")
 	c = isolation.Checker{Level: isolation.StrictSerializable, Versions: func(string) []any { return []any{1} }}
-	if err := c.Check(lost.All()); err == nil || !strings.Contains(err.Error(), "T1 saw 1 in x, which T2's 2 replaced, for the given order of versions lacks it") {
+	if err := c.Check(lost.All()); err == nil || !strings.Contains(err.Error(), "T1 saw 1 in x, which T2's 2 replaced, because the given order of versions lacks it") {
 		t.Errorf("got %v", err)
 	}
 	c.Versions = func(string) []any { return []any{3} }

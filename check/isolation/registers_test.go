@@ -24,12 +24,12 @@ func TestRegisterOrder(t *testing.T) {
 			a 1-2: write x 1
 			b 3-4: write x 2
 			c 5-6: read x 1`, []string{"G-single-realtime"}, []isolation.Level{sess},
-			"T1 saw 1 in x, which T2's 2 replaced, for op 0 had returned before op 1 was called"},
+			"T1 saw 1 in x, which T2's 2 replaced, because op 0 had returned before op 1 was called"},
 		{"stale read of a session", `
 			a 1-2: write x 1
 			a 3-4: write x 2
 			a 5-6: read x 1`, []string{"G-single-session"}, []isolation.Level{ser},
-			"which T2's 2 replaced, for a wrote one after the other"},
+			"which T2's 2 replaced, because a wrote one after the other"},
 		{"write skew after a setup", `
 			z 1-2: write x 1, write y 2
 			a 3-8: read x 1, write y 3
@@ -45,7 +45,7 @@ func TestRegisterOrder(t *testing.T) {
 			a 3-9: write x 2
 			b 3-9: write y 2
 			c 4-8: read x 2, read y 1
-			d 4-8: read x 1, read y 2`, []string{"long fork"}, []isolation.Level{view}, "for op 4 came after both and saw 2"},
+			d 4-8: read x 1, read y 2`, []string{"long fork"}, []isolation.Level{view}, "because op 4 came after both and saw 2"},
 		{"in either order", `
 			a 1-4: write x 1
 			b 2-3: write x 2

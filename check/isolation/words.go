@@ -59,12 +59,12 @@ func (a *analysis) evidence(k Kind, e step) string {
 	key := &a.keys[a.keyOf(e)]
 	switch {
 	case key.lists && a.writes[e.b].place == 0:
-		return ", for it is in no list that was seen"
+		return ", because it is in no list that was seen"
 	case key.lists:
 		r := &a.reads[key.longest]
-		return fmt.Sprintf(", for %s saw them in that order", a.txns[r.txn].op.Process)
+		return fmt.Sprintf(", because %s saw them in that order", a.txns[r.txn].op.Process)
 	case key.orderOK && a.writes[e.b].place == 0:
-		return ", for the given order of versions lacks it"
+		return ", because the given order of versions lacks it"
 	case key.orderOK:
 		return ", as the given order of versions says"
 	case e.a < 0:
@@ -72,7 +72,7 @@ func (a *analysis) evidence(k Kind, e step) string {
 	case a.solved[k] != nil:
 		return a.solved[k].evidence(e.a, e.b)
 	case a.saw(e.to, e.a):
-		return ", for its transaction had read the same before it wrote"
+		return ", because its transaction had read the same before it wrote"
 	}
 	return ", or the other way round: it saw the one, and then the other"
 }
