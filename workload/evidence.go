@@ -143,7 +143,7 @@ var damages = map[string]finding.Damage{
 }
 
 func (c *cluster) violationOf(found verdict) run.Violation {
-	v := run.Violation{Check: found.check, Message: found.err.Error(), Harm: found.harm, Servers: c.names}
+	v := run.Violation{Check: found.check, Message: found.err.Error(), Harm: found.harm, Servers: c.names, Members: c.fewestMembers()}
 	v.Damage = cmp.Or(damages[found.check], finding.Damage(found.harm))
 	d := c.newDossier(found)
 	if d.object != nil {

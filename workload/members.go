@@ -87,6 +87,15 @@ type roster struct {
 	hasChanged bool           // a spare has started, or a removal has been tried
 }
 
+// fewestMembers returns the smallest size that the cluster can have had so far. A majority of the members may be no majority of all servers.
+func (c *cluster) fewestMembers() int {
+	fewest := len(c.roster.founders)
+	if c.roster.hasChanged && c.roster.api.Remove != nil {
+		return fewest - 1
+	}
+	return fewest
+}
+
 // change adds or removes one server.
 type change struct {
 	server  *kernel.Node

@@ -193,7 +193,7 @@ func (q *inquiry) earlyConfirmation(v *value) finding.Fate {
 		return finding.Unstored
 	case q.disks.showsValues && n.synced == 0:
 		return finding.Unsynced
-	case q.disks.showsValues && n.written <= len(q.Servers)/2, q.wire.showsValues && n.received <= len(q.Servers)/2:
+	case q.disks.showsValues && n.written <= q.Members/2, q.wire.showsValues && n.received <= q.Members/2:
 		return finding.Minority
 	}
 	return ""

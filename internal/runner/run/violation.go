@@ -15,6 +15,7 @@ type Violation struct {
 	Harm           string // such as "a read is stale"
 	Damage         finding.Damage
 	Servers        []string
+	Members        int // the fewest of the servers that can have been members at one time
 
 	// Each of these calls may be nil.
 	Witness *Call // has got the wrong response
