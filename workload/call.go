@@ -72,8 +72,11 @@ func Refused(err error) error {
 }
 
 // Redirect returns a refusal that names the server to call, such as the leader. Some clients follow it, and the
-// other clients stay with their server.
+// other clients stay with their server. node is "" if the server knows no leader.
 func Redirect(node string) error {
+	if node == "" {
+		return Refused(errors.New("turned away"))
+	}
 	return &refusal{err: errors.New("redirected to " + node), redirect: node}
 }
 

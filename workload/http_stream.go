@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"fmt"
 	"io"
 	"net/http"
 	"strconv"
@@ -57,8 +58,11 @@ func (r request) subscribe(c Call, from int64, changes layout.Changes, deliver f
 		})
 	}
 	x := r.send(c, "from", strconv.FormatInt(from, 10), "after", strconv.FormatInt(from-1, 10))
-	if oldest := changes.Position(x.body); x.status == http.StatusGone && oldest > 0 {
+	if x.status != http.StatusGone {
+		return x.failure()
+	}
+	if oldest := changes.Position(x.body); oldest > 0 {
 		return Compacted(oldest)
 	}
-	return x.failure()
+	return fmt.Errorf("%w; to report a compaction, write the oldest position as it stands in a change", x.failure())
 }
