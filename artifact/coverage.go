@@ -14,7 +14,7 @@ import (
 // coverageFormat is the format of a line of a coverage file.
 const coverageFormat = "faultline/coverage"
 
-// Coverage is what a sweep of a test has covered: a line of a coverage file. Each line names its
+// Coverage is what a search of a test has covered: a line of a coverage file. Each line names its
 // format, so that files of several processes can be concatenated.
 type Coverage struct {
 	Format     string      `json:"format"`     // filled in when written
@@ -25,7 +25,7 @@ type Coverage struct {
 	Properties []Coverable `json:"properties"` // in the order in which they were declared
 }
 
-// Coverable is a property of a sweep.
+// Coverable is a property of a search.
 type Coverable struct {
 	Kind string `json:"kind"`          // "sometimes", "reachable", "always" or "watermark"
 	Name string `json:"name"`          // name of the property
@@ -95,7 +95,7 @@ func ReadCoverage(r io.Reader, name string) ([]Coverage, error) {
 	return out, nil
 }
 
-// Merge adds the coverage of another sweep of the same test to c.
+// Merge adds the coverage of another search of the same test to c.
 func (c *Coverage) Merge(o Coverage) {
 	c.Runs += o.Runs
 	for _, p := range o.Properties {

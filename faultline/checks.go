@@ -28,7 +28,7 @@ const (
 	KindLeak        = simgo.KindLeak          // another goroutine can never continue, see Options.Leaks
 	KindRace        = simgo.KindRace          // the race detector has found a data race in an ordinary program
 	KindLimit       = failure.KindLimit       // the run needed too many events
-	KindCoverage    = failure.KindCoverage    // a property was never true in the sweep
+	KindCoverage    = failure.KindCoverage    // a property was never true in any run
 	KindAlways      = failure.KindAlways      // what World.Always demands did not hold
 	KindUnreachable = failure.KindUnreachable // what World.Unreachable forbids was reached
 )
@@ -124,7 +124,7 @@ type HistoryCheck interface {
 
 // ExcusingCheck is a [HistoryCheck] that tolerates some results, such as a loss that a disk fault
 // explains or a search that ended undecided. The checkers of the module check implement it. The
-// summary of a sweep counts the tolerated results.
+// summary of a test counts the tolerated results.
 type ExcusingCheck interface {
 	HistoryCheck
 	// CheckExcusing is like Check, and calls excused with the reason for each tolerated result.
@@ -146,7 +146,7 @@ func (w *World) CheckHistory(name string, by HistoryCheck) {
 }
 
 // Sometimes adds a property that should be true after at least one event of one seed. It shows
-// that the test reaches the states where the system can break. A sweep lists its properties at the
+// that the test reaches the states where the system can break. A test lists its properties at the
 // end; see also [Options.RequireSometimes].
 func (w *World) Sometimes(name string, holds func() bool) { w.parts.Checks.Sometimes(name, holds) }
 

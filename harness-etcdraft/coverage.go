@@ -7,7 +7,7 @@ import (
 	"github.com/hmdsefi/faultline/human"
 )
 
-// Feature is a behavior of raft, or of the application around it, that a sweep
+// Feature is a behavior of raft, or of the application around it, that a search
 // should cover.
 type Feature uint8
 
@@ -288,7 +288,7 @@ func (c *Config) possible(f Feature) bool {
 	return true
 }
 
-// CoverageSum adds up the coverage of the runs of a sweep.
+// CoverageSum adds up the coverage of the runs of a search.
 type CoverageSum struct {
 	runs  int
 	seeds [features]int    // in which it was met
