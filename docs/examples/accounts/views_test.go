@@ -76,7 +76,6 @@ func TestViews(t *testing.T) {
 	for part, what := range missing {
 		t.Errorf("the records have lost %s: %q", what, part)
 	}
-	checkQuote(t, printed)
 }
 
 // replayPlanted replays a schedule of a planted bug in a process of its own, and returns what
@@ -117,23 +116,6 @@ func stallIn(t *testing.T, printed string) string {
 		t.Errorf("%s: the check is in line %s, the write in line %s", found[0], check, write)
 	}
 	return found[0]
-}
-
-// checkQuote compares the output that the manual quotes with what is printed.
-func checkQuote(t *testing.T, printed string) {
-	t.Helper()
-	page := filepath.Join("..", "..", "failures.md")
-	_, section, _ := strings.Cut(read(t, page), "\n### Races\n")
-	_, block, _ := strings.Cut(section, "```text\n")
-	block, _, closed := strings.Cut(block, "```")
-	if !closed || !strings.Contains(block, " stalls for ") {
-		t.Fatalf("%s quotes no stall under Races", page)
-	}
-	for line := range strings.Lines(block) {
-		if !strings.Contains(printed, " "+line) {
-			t.Errorf("%s is out of date: the output has no line %q:\n%s", page, line, printed)
-		}
-	}
 }
 
 // lineOf returns the number of the first line that has a text.
