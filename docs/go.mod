@@ -12,6 +12,7 @@ require (
 	github.com/hmdsefi/faultline/simdisk v0.1.0
 	github.com/hmdsefi/faultline/simnet v0.1.0
 	github.com/hmdsefi/faultline/timeline v0.1.0
+	github.com/hmdsefi/faultline/workload v0.1.0
 	go.yaml.in/yaml/v3 v3.0.6
 )
 

@@ -52,7 +52,7 @@ var brings = map[string][]string{
 	"scenario":          withFaultline("scenario"),
 	"workload":          withFaultline("workload", "check", porcupine),
 	"services/smtp":     withFaultline("services/smtp", others),
-	"docs":              withFaultline("docs", "check", porcupine, "go.yaml.in/yaml/v3"),
+	"docs":              withFaultline("docs", "check", "workload", porcupine, "go.yaml.in/yaml/v3"),
 }
 
 // withFaultline returns the modules that come with the module faultline, and more modules.

@@ -125,7 +125,7 @@ var table = map[string]moduleRule{
 			"github.com/coder/websocket", "github.com/gorilla/websocket", "google.golang.org/grpc", "google.golang.org/protobuf"},
 	},
 	"docs": {
-		siblings: []string{"kernel", "simnet", "simdisk", "fault", "history", "check", "artifact", "timeline", "faultline"},
+		siblings: []string{"kernel", "simnet", "simdisk", "fault", "history", "check", "artifact", "timeline", "faultline", "workload"},
 		tests:    []string{"go.yaml.in/yaml/v3"},
 	},
 	"scripts": {
