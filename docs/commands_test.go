@@ -129,7 +129,7 @@ func TestCommandsInDocs(t *testing.T) {
 }
 
 // readers are programs that are not ours.
-var readers = []string{"nats-server", "cd", "mkdir", "export", "gofmt", "git", "cat", "cp", "sh", "bash", "claude", "detvet", "dlv", "for", "do", "done", "echo", "sed", "source", "source <(faultline"}
+var readers = []string{"nats-server", "cd", "mkdir", "export", "unset", "gofmt", "git", "cat", "cp", "sh", "bash", "claude", "detvet", "dlv", "for", "do", "done", "echo", "sed", "xargs", "source", "source <(faultline"}
 
 // wrong says what a command names that there is not.
 func (w *world) wrong(command string) string {

@@ -84,7 +84,7 @@ func TestOutsideAClone(t *testing.T) {
 faultline init --from "file://$(dirname "$PWD")/faultline"
 mkdir ../byhand && cd ../byhand && go mod init example.com/byhand
 echo 'package byhand; import _ "github.com/hmdsefi/faultline/simdisk"' >byhand.go
-` + commandsWith(t, ">>go.mod") + `go list -deps . && cd ../cards
+` + commandsWith(t, "go mod edit") + `go list -deps . && cd ../cards
 rm -rf ../faultline` + check
 	if *released {
 		commands = installs + "\nfaultline init\ntest ! -e third_party" + check
