@@ -1,7 +1,6 @@
 package docs
 
 import (
-	"bytes"
 	"flag"
 	"fmt"
 	"go/format"
@@ -50,7 +49,8 @@ type follower struct {
 	state string // file with the shell's directory and variables
 	env   []string
 
-	module string // the folder in which the guide saves its files
+	module   string // the folder in which the guide saves its files
+	baseSeed int    // the last one that was tried; the shell keeps it
 }
 
 // The tutorials are followed word for word: their files are saved, their changes made,
@@ -77,7 +77,7 @@ func TestTutorials(t *testing.T) {
 	} {
 		t.Run(tutorial.page, func(t *testing.T) {
 			if tutorial.page == clusterTutorial && os.Getenv("THOROUGH") == "" {
-				t.Skip("downloads hashicorp/raft, and rechecks for minutes; THOROUGH=1 runs it")
+				t.Skip("downloads hashicorp/raft, and searches for minutes; THOROUGH=1 runs it")
 			}
 			f.t, f.module = t, tutorial.module
 			f.follow(read(t, tutorial.page))
@@ -210,24 +210,58 @@ trap 'export -p >"$STATE"; echo "cd \"$PWD\"" >>"$STATE"' EXIT
 set -ae
 `
 
-// run runs a block of commands. It must fail if the guide shows a failure, and
-// only then.
+// run runs a block of commands. It must fail if the guide shows a failure, and only then.
+//
+// A block with "search=any" shows what some search prints. So the commands get other seeds until they print it, with any values.
 func (f *follower) run(s, shown step) {
 	f.t.Helper()
-	cmd := exec.Command("sh", "-c", shell+strings.ReplaceAll(s.text, "/tmp/faultline/", f.temp+"/faultline/"))
+	const mostSearches = 10
+	mismatch := f.try(s.text, shown)
+	for n := 1; mismatch != nil && shown.key == "search" && n < mostSearches; n++ {
+		f.baseSeed++
+		mismatch = f.try(fmt.Sprintf("FAULTLINE_BASE_SEED=%d\n%s", f.baseSeed, s.text), shown)
+	}
+	if mismatch != nil {
+		f.t.Fatalf("line %d: %v", s.line, mismatch)
+	}
+}
+
+// try runs commands once, and says how their result differs from what the guide shows.
+func (f *follower) try(commands string, shown step) error {
+	f.t.Helper()
+	cmd := exec.Command("sh", "-c", shell+strings.ReplaceAll(commands, "/tmp/faultline/", f.temp+"/faultline/"))
 	cmd.Dir, cmd.Env = f.dir, f.env
-	var out bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &out, &out
-	err := cmd.Run()
-	got := ownSettings.ReplaceAllString(strings.ReplaceAll(out.String(), f.temp+"/faultline/", "/tmp/faultline/"), "")
+	out, err := cmd.CombinedOutput()
+	got := ownSettings.ReplaceAllString(strings.ReplaceAll(string(out), f.temp+"/faultline/", "/tmp/faultline/"), "")
 	got = progress.ReplaceAllString(got, "")
-	f.t.Logf("%s%s", s.text, got)
+	f.t.Logf("%s%s", commands, got)
 	if fails := strings.Contains(shown.text, "--- FAIL"); (err != nil) != fails {
-		f.t.Fatalf("line %d: the commands\n%send with %v, and the guide shows a failure: %v", s.line, s.text, err, fails)
+		return fmt.Errorf("the commands\n%shave failed: %v, and the guide shows a failure: %v", commands, err != nil, fails)
 	}
-	if missing := lacks(got, shown.text, shown.key == "numbers"); missing != "" {
-		f.t.Errorf("line %d: the output lacks this line of the guide, or has it elsewhere:\n%s", s.line, missing)
+	want := shown.text
+	if shown.key == "search" {
+		got, want = withoutValues(got), withoutValues(want)
 	}
+	if missing := lacks(got, want, shown.key == "numbers"); missing != "" {
+		return fmt.Errorf("the output lacks this line of the guide, or has it elsewhere:\n%s", missing)
+	}
+	return nil
+}
+
+var (
+	// wordWithDigit matches a time, a seed, a key, a value, the name of a server, or a line of a file.
+	wordWithDigit = regexp.MustCompile(`[\w.:-]*\d([\w.-]*\w)?`)
+	spaces        = regexp.MustCompile(`[ \t]+`)
+)
+
+// withoutValues replaces the words that depend on the seed, and the padding around them. Lines of files stay.
+func withoutValues(text string) string {
+	return wordWithDigit.ReplaceAllStringFunc(spaces.ReplaceAllString(text, " "), func(word string) string {
+		if strings.Contains(word, ".go:") {
+			return word
+		}
+		return "#"
+	})
 }
 
 // lacks returns the first line that is shown and not printed in its place. A
@@ -306,5 +340,12 @@ func TestLacks(t *testing.T) {
 	}
 	if fmt.Sprint(steps("x\n```sh with=y\nz\n```\n")) != "[{sh with y z\n 2}]" {
 		t.Error("the fence is not read")
+	}
+}
+
+func TestWithoutValues(t *testing.T) {
+	got := withoutValues("   4.9s  kv-1 confirmed put(k6 = k6-c3-15z) on 2 of 3 disks (main.go:75)")
+	if want := " # # confirmed put(# = #) on # of # disks (main.go:75)"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -1,8 +1,9 @@
-// Kvstore is a small key-value store on hashicorp/raft. It is the program of the tutorial "Test a cluster", and has the
-// bug that the tutorial finds.
+// Kvstore is a small key-value store on hashicorp/raft. It is the program of the tutorial "Test a cluster", and has
+// bugs that the tutorial finds.
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"flag"
@@ -24,25 +25,22 @@ type server struct {
 
 func main() {
 	name := flag.String("name", "", "the host name of this member")
-	peers := flag.String("peers", "", "the host names of all members, with commas between them")
-	dir := flag.String("dir", "data", "where the log and the snapshots are kept")
+	peers := flag.String("peers", "", "the first members, with commas between them; by default only this server")
 	flag.Parse()
 
-	s := &server{values: &values{byKey: map[string]string{}}}
-	if err := s.join(*name, strings.Split(*peers, ","), *dir); err != nil {
+	s := &server{values: &values{ByKey: map[string]string{}}}
+	if err := s.start(*name); err != nil {
 		log.Fatal(err)
 	}
+	s.bootstrap(strings.Split(cmp.Or(*peers, *name), ","))
 	http.HandleFunc("PUT /kv/{key}", s.put)
 	http.HandleFunc("GET /kv/{key}", s.get)
 	log.Fatal(http.ListenAndServe(":8080", nil))
 }
 
-func (s *server) join(name string, peers []string, dir string) error {
-	snapshots, err := raft.NewFileSnapshotStore(dir, 2, io.Discard)
-	if err != nil {
-		return err
-	}
-	store, err := boltdb.NewBoltStore(dir + "/raft.db")
+func (s *server) start(name string) error {
+	snapshots := raft.NewInmemSnapshotStore()
+	store, err := boltdb.NewBoltStore("raft.db")
 	if err != nil {
 		return err
 	}
@@ -52,27 +50,27 @@ func (s *server) join(name string, peers []string, dir string) error {
 	}
 	config := raft.DefaultConfig()
 	config.LocalID, config.LogOutput, config.LogLevel = raft.ServerID(name), os.Stderr, "info"
-	if s.raft, err = raft.NewRaft(config, s.values, store, store, snapshots, transport); err != nil {
-		return err
-	}
+	s.raft, err = raft.NewRaft(config, s.values, store, store, snapshots, transport)
+	return err
+}
+
+// bootstrap founds a cluster, unless this member already belongs to one.
+func (s *server) bootstrap(peers []string) {
 	var members raft.Configuration
 	for _, peer := range peers {
 		members.Servers = append(members.Servers, raft.Server{ID: raft.ServerID(peer), Address: raft.ServerAddress(peer + ":7000")})
 	}
-	if err := s.raft.BootstrapCluster(members).Error(); !errors.Is(err, raft.ErrCantBootstrap) { // else it has started before
-		return err
+	if err := s.raft.BootstrapCluster(members).Error(); err != nil && !errors.Is(err, raft.ErrCantBootstrap) {
+		log.Fatal(err)
 	}
-	return nil
 }
 
 func (s *server) put(w http.ResponseWriter, r *http.Request) {
 	value, err := io.ReadAll(r.Body)
-	if err != nil {
-		s.fail(w, r, err)
-		return
+	if err == nil {
+		err = s.commit(entry{Writes: []write{{Key: r.PathValue("key"), Value: string(value)}}})
 	}
-	entry, _ := json.Marshal(write{r.PathValue("key"), string(value)}) // it has only strings
-	if err := s.raft.Apply(entry, time.Second).Error(); err != nil {
+	if err != nil {
 		s.fail(w, r, err)
 	}
 }
@@ -83,6 +81,17 @@ func (s *server) get(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	_, _ = io.WriteString(w, s.values.get(r.PathValue("key")))
+}
+
+// commit adds an entry to the log, and waits until this member has applied it.
+func (s *server) commit(e entry) error {
+	data, _ := json.Marshal(e) // it has only strings
+	applied := s.raft.Apply(data, time.Second)
+	if err := applied.Error(); err != nil {
+		return err
+	}
+	err, _ := applied.Response().(error)
+	return err
 }
 
 // fail redirects the client if another member leads, and reports the error otherwise.

@@ -9,30 +9,36 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// write is an entry of the log.
+// An entry of the log has writes that take effect together.
+type entry struct {
+	Writes []write
+}
+
 type write struct{ Key, Value string }
 
-// values is the state machine.
+// values is the state machine. A snapshot has its exported fields.
 type values struct {
 	mu    sync.Mutex
-	byKey map[string]string
+	ByKey map[string]string
 }
 
 func (v *values) get(key string) string {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	return v.byKey[key]
+	return v.ByKey[key]
 }
 
 // Apply implements [raft.FSM].
-func (v *values) Apply(entry *raft.Log) any {
-	var w write
-	if err := json.Unmarshal(entry.Data, &w); err != nil {
+func (v *values) Apply(committed *raft.Log) any {
+	var e entry
+	if err := json.Unmarshal(committed.Data, &e); err != nil {
 		panic(err)
 	}
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	v.byKey[w.Key] = w.Value
+	for _, w := range e.Writes {
+		v.ByKey[w.Key] = w.Value
+	}
 	return nil
 }
 
@@ -40,7 +46,7 @@ func (v *values) Apply(entry *raft.Log) any {
 func (v *values) Snapshot() (raft.FSMSnapshot, error) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	data, err := json.Marshal(v.byKey)
+	data, err := json.Marshal(v)
 	return snapshot(data), err
 }
 
@@ -48,8 +54,8 @@ func (v *values) Snapshot() (raft.FSMSnapshot, error) {
 func (v *values) Restore(from io.ReadCloser) error {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	clear(v.byKey)
-	return errors.Join(json.NewDecoder(from).Decode(&v.byKey), from.Close())
+	clear(v.ByKey)
+	return errors.Join(json.NewDecoder(from).Decode(v), from.Close())
 }
 
 // snapshot is the values as JSON.
