@@ -136,6 +136,9 @@ func (f *Follower) noteSend(c channel, data []byte, code *kernel.Code) {
 	if code == nil && (isWanted || hasValue) {
 		code = callers()
 	}
+	if !isUsers(code) { // a library sends everything from one line
+		code = nil
+	}
 	if hasValue {
 		f.wire.senders[c] = code
 	}
