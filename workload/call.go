@@ -77,8 +77,11 @@ func Redirect(node string) error {
 	if node == "" {
 		return Refused(errors.New("turned away"))
 	}
-	return &refusal{err: errors.New("redirected to " + node), redirect: node}
+	return &refusal{err: errors.New(redirectedTo + node), redirect: node}
 }
+
+// redirectedTo begins the reason of a call that was redirected.
+const redirectedTo = "redirected to "
 
 type refusal struct {
 	err      error

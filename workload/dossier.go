@@ -400,6 +400,8 @@ func (d *dossier) call(op *history.Operation) *run.Call {
 		Value:      d.valueOf(op),
 		Since:      d.awaitedSince(op),
 		IsTimedOut: op.Return.Time-op.Invoke.Time >= d.times.timeout,
+		IsRedirect: op.Status == history.Fail && strings.Contains(op.Reason, redirectedTo),
+		IsDelivery: op.Function == receiveFunction.name,
 	}
 }
 

@@ -3,6 +3,7 @@ package fate
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/history"
@@ -17,6 +18,17 @@ import (
 func (q *inquiry) tell(at moment, code *kernel.Code, format string, args ...any) {
 	step := artifact.FateStep{Time: artifact.Duration(at.time), Record: at.record, Text: fmt.Sprintf(format, args...), Place: placeOf(code)}
 	q.Summary.Steps = append(q.Summary.Steps, step)
+}
+
+// responded says what a server has made of a call, such as "responded to get(k4) with nothing".
+func responded(c *run.Call) string {
+	switch {
+	case c.IsDelivery:
+		return fmt.Sprintf("delivered %s to %s", outcomeOf(c), c.Process)
+	case c.IsRedirect:
+		return strings.Replace(c.Reason, "redirected", "redirected "+c.Text, 1)
+	}
+	return fmt.Sprintf("responded to %s with %s", c.Text, outcomeOf(c))
 }
 
 // detour names the server that has passed a response on, if there is one.
@@ -103,7 +115,7 @@ func (q *inquiry) tellOthers() {
 	const most = 2
 	for _, c := range q.Others[:min(len(q.Others), most)] {
 		if r, ok := q.wire.responseTo(&c); ok {
-			q.tell(r.moment, r.code, "%s responded to %s with %s%s", r.from, c.Text, outcomeOf(&c), r.detour())
+			q.tell(r.moment, r.code, "%s %s%s", r.from, responded(&c), r.detour())
 		}
 	}
 }
@@ -125,7 +137,7 @@ func (q *inquiry) noteBlindSpots() {
 
 // tellOverlap tells when the witness was sent, if that was before the missed write was confirmed.
 func (q *inquiry) tellOverlap() {
-	if w := q.Witness; w.Invoke.Event < q.confirmed.event {
+	if w := q.Witness; w.Invoke.Event < q.confirmed.event && !w.IsDelivery {
 		q.tell(moment{time: kernel.Time(w.Invoke.Time)}, nil, "%s sent %s to %s, while %s was not confirmed yet", w.Process, w.Text, w.Node, q.Missed.Text)
 	}
 }

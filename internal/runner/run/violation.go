@@ -39,6 +39,8 @@ type Call struct {
 
 	Since      uint64 // the event from which its client has waited for the response
 	IsTimedOut bool
+	IsRedirect bool // the server has named another server to call
+	IsDelivery bool // it stands for one change that a subscriber has got
 }
 
 // Calls returns the calls that a violation names.
