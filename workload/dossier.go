@@ -373,6 +373,20 @@ func (d *dossier) failedCalls() (ops []*history.Operation) {
 	return slices.DeleteFunc(ops, func(op *history.Operation) bool { return op.Status == history.OK })
 }
 
+// lastSuccess returns the last confirmed write, if it has returned before the failed calls of an outage began. Otherwise
+// some writes still succeed, as in another shard, and it returns nil.
+func (d *dossier) lastSuccess(failed []run.Call) (write *history.Operation) {
+	for _, r := range d.cluster.records {
+		if r.isWrite && r.Status == history.OK && (write == nil || byReturn(r.Operation, write) > 0) {
+			write = r.Operation
+		}
+	}
+	if write == nil || slices.ContainsFunc(failed, func(c run.Call) bool { return c.Invoke.Event < write.Return.Event }) {
+		return nil
+	}
+	return write
+}
+
 // controls returns the first values that were confirmed.
 func (d *dossier) controls() (values []string) {
 	const most = 4

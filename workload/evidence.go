@@ -152,6 +152,7 @@ func (c *cluster) violationOf(found verdict) run.Violation {
 	v.Controls = d.controls()
 	if v.Damage == finding.Outage {
 		v.Others = d.calls(d.failedCalls())
+		v.LastSuccess = d.call(d.lastSuccess(v.Others))
 		return v
 	}
 	if c, ok := errors.AsType[contradiction](found.err); ok {

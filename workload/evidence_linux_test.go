@@ -36,11 +36,27 @@ func (d *diary) has(bug string) bool { return strings.Contains(strings.Join(d.bu
 func (d *diary) serve() {
 	d.load()
 	mux := http.NewServeMux()
+	if d.has("refuses") && len(d.Values) > 0 {
+		d.refuse()
+	}
 	mux.HandleFunc("PUT /kv/{key}", d.put)
 	mux.HandleFunc("GET /kv/{key}", d.get)
 	mux.HandleFunc("POST /count", d.increment)
 	mux.HandleFunc("GET /count", d.count)
 	_ = http.ListenAndServe(":80", mux)
+}
+
+// refuse never returns. Clients get one error, whether or not the server knows why.
+func (d *diary) refuse() {
+	log.Print("tolerating a missed ping")
+	go func() {
+		for ; d.has("complains"); time.Sleep(100 * time.Millisecond) {
+			log.Print("cannot read the term")
+		}
+	}()
+	_ = http.ListenAndServe(":80", http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		http.Error(w, "no leader", http.StatusServiceUnavailable)
+	}))
 }
 
 func (d *diary) load() {
@@ -122,7 +138,11 @@ func TestDiary(t *testing.T) {
 		t.Skip("it fails on purpose")
 	}
 	faultline.Run(t, faultline.Options{ColdStarts: -1}, func(w *faultline.World) {
-		w.GoServers(1, func(*faultline.Node) { (&diary{bugs: bugs}).serve() })
+		drawn := bugs
+		if bugs[0] == "refuses" && w.Draw("complains", 0, 1) == 1 {
+			drawn = []string{"refuses", "complains"}
+		}
+		w.GoServers(1, func(*faultline.Node) { (&diary{bugs: drawn}).serve() })
 		api := workload.HTTP{}
 		workloads := []workload.Workload{api.Keys("PUT /kv/{key}", "GET /kv/{key}")}
 		if strings.Contains(bugs[0], "count") {
@@ -184,7 +204,17 @@ func TestFailureNamesItsCause(t *testing.T) {
 			`\d  lost write +` + lineWith(t, "counts") + ` +Counter: `,
 			`\d  lost write +\S+ +Keys: `,
 		}},
-		{bugs: "no-sync", says: []string{`lost unsynced changes to state`, `exited with code 1.*` + lineWith(t, "gives up")}},
+		{bugs: "no-sync", says: []string{
+			`lost unsynced changes to state`,
+			`n1 opened state, which was empty; the power loss at 3s had undone changes to it`,
+			`exited with code 1.*` + lineWith(t, "gives up"),
+		}},
+		{bugs: "refuses", says: []string{
+			`n1 confirmed put\(.*\); no later write succeeded\n.*kill on n1.*\n.*n1 started again`,
+			`n1, 1 time: tolerating a missed ping`,
+			`TestDiary: 2 findings`,
+			`finding \d.*no leader.*; n1 keeps logging: cannot read the term`,
+		}},
 	} {
 		t.Run(c.bugs, func(t *testing.T) {
 			output := runDiary(t, c.bugs)

@@ -2,6 +2,7 @@ package finding
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 )
 
@@ -62,6 +63,26 @@ type WorkloadCause struct {
 	Response     string // the line of the wrong response; may be empty
 	Damaged      string // a file that a power loss has damaged, if a library panics at the next start
 	AfterRestart bool   // the server has restarted since the write
+	Complaints   Complaints
+}
+
+// Complaints are the messages that programs keep logging in an outage, without their values. The zero value says that they are not known.
+type Complaints struct {
+	areKnown bool
+	lines    string // a cause must be comparable
+}
+
+// NewComplaints returns complaints that are known. There may be none.
+func NewComplaints(messages []string) Complaints {
+	return Complaints{areKnown: true, lines: strings.Join(messages, "\n")}
+}
+
+// Agree reports whether two outages may have one cause. They do not if the programs have no complaint in common, unless
+// they are silent in both.
+func (c Complaints) Agree(other Complaints) bool {
+	theirs := strings.Split(other.lines, "\n")
+	isShared := func(message string) bool { return slices.Contains(theirs, message) }
+	return !c.areKnown || !other.areKnown || slices.ContainsFunc(strings.Split(c.lines, "\n"), isShared)
 }
 
 const (
@@ -107,7 +128,7 @@ func (c WorkloadCause) Joins(other WorkloadCause) bool {
 		return true
 	case other.Fate == Outdated && c.Fate != Unobserved:
 		return hasOneHarm && (shared(c.Response, other.Response) || c.Workload == other.Workload && c.Response == other.Response)
-	case c.Fate != other.Fate, c.Detail != other.Detail, !hasOneHarm:
+	case c.Fate != other.Fate, c.Detail != other.Detail, !hasOneHarm, !c.Complaints.Agree(other.Complaints):
 		return false
 	case c.Workload == other.Workload:
 		return c.Place == other.Place || c.Fate.IsOfConfirmation()

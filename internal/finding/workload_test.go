@@ -6,6 +6,10 @@ func TestWhichFailuresOfWorkloadsJoin(t *testing.T) {
 	stale := WorkloadCause{Workload: "Keys", Damage: StaleResponse, Fate: Withheld, Place: "main.go:85", Response: "main.go:85"}
 	early := WorkloadCause{Workload: "Keys", Damage: LostWrite, Fate: Unstored, Place: "main.go:70"}
 	count := WorkloadCause{Workload: "Counter", Damage: LostWrite, Fate: Unobserved, Place: "main.go:85"}
+	outage := WorkloadCause{Fate: Refusing, Detail: "no leader", Complaints: NewComplaints([]string{"bad term", "retrying"})}
+	complains := func(messages ...string) func(*WorkloadCause) {
+		return func(c *WorkloadCause) { c.Complaints = NewComplaints(messages) }
+	}
 	for _, c := range []struct {
 		name   string
 		first  WorkloadCause
@@ -22,6 +26,10 @@ func TestWhichFailuresOfWorkloadsJoin(t *testing.T) {
 		{"another workload without values", count, func(c *WorkloadCause) { c.Workload = "Keys" }, false},
 		{"another panic for one file", WorkloadCause{Fate: Panicking, Damaged: "raft.db"}, func(c *WorkloadCause) { c.Detail = "bad page" }, true},
 		{"another error", WorkloadCause{Fate: Refusing, Detail: "draining"}, func(c *WorkloadCause) { c.Detail = "no identity" }, false},
+		{"a common complaint", outage, complains("retrying"), true},
+		{"another complaint", outage, complains("no identity"), false},
+		{"no complaint", outage, complains(), false},
+		{"unknown complaints", outage, func(c *WorkloadCause) { c.Complaints = Complaints{} }, true},
 	} {
 		other := c.first
 		if c.change(&other); c.first.Joins(other) != c.joins {

@@ -34,6 +34,15 @@ type copies struct {
 type loading struct {
 	unread map[string]bool
 	read   []string
+
+	damaged opening // the latest file that it has opened after a power loss had undone changes to it; may be zero
+}
+
+// opening says when a process has opened a damaged file.
+type opening struct {
+	moment
+	loss    simdisk.Loss // the latest of that file
+	isEmpty bool
 }
 
 func (f *Follower) beginLoading(n *kernel.Node) *loading {
@@ -51,6 +60,18 @@ func (f *Follower) beginLoading(n *kernel.Node) *loading {
 func (l *loading) noteRead(path string) {
 	if l != nil && l.unread[path] {
 		l.unread[path], l.read = false, append(l.read, path)
+	}
+}
+
+// noteOpen takes a file that a node is about to open. Only a run with a full trace knows which files are damaged.
+func (f *Follower) noteOpen(n *kernel.Node, path string) {
+	volume, l := f.machines.Disks.Volume(n), f.disks.loadings[n]
+	loss, isDamaged := last(volume.Losses(), func(loss simdisk.Loss) bool { return loss.Path == path })
+	if !isDamaged || l == nil {
+		return
+	}
+	if file, exists := first(volume.Contents(), func(file simdisk.Content) bool { return file.Path == path }); exists {
+		l.damaged = opening{f.now(), loss, file.Size == 0}
 	}
 }
 
@@ -79,6 +100,9 @@ func (f *Follower) watchDisks() {
 func (f *Follower) noteOperation(n *kernel.Node, op simdisk.Op, when simdisk.When) {
 	if op.Kind == simdisk.Read {
 		f.disks.loadings[n].noteRead(op.Path)
+	}
+	if op.Kind == simdisk.Open && when == simdisk.Before && op.Flag&os.O_TRUNC == 0 {
+		f.noteOpen(n, op.Path)
 	}
 	isWrite := op.Kind == simdisk.Write || op.Kind == simdisk.Append
 	isSync := op.Kind == simdisk.Sync || op.Kind == simdisk.SyncDir

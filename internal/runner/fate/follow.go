@@ -25,8 +25,9 @@ type Follower struct {
 	changes  []change
 	moments  int // so far
 
-	wire  wire
-	disks disks
+	wire   wire
+	disks  disks
+	unrest unrest
 }
 
 // moment is a point of the run.
@@ -73,6 +74,7 @@ func Follow(m *machines.Set, violations []run.Violation) *Follower {
 	}
 	f.watchWire()
 	f.watchDisks()
+	f.watchFaults()
 	for _, n := range m.Sim.Nodes() {
 		n.Watch(f)
 	}

@@ -17,24 +17,61 @@ import (
 	"github.com/hmdsefi/faultline/simgo"
 )
 
-// judgeOutage finds what tells an outage from others: the line at which a server exits, or else the error of a server.
+// judgeOutage finds what tells an outage from others: the line at which a server exits, or else the error of a server and
+// what programs keep logging.
 func (q *inquiry) judgeOutage(left *run.Evidence) {
 	q.Cause.Workload, q.Cause.Fate = "", finding.Silent
-	if q.Suspects = nodesOf(q.Others); len(q.Others) == 0 {
+	failed := withoutRedirects(q.Others)
+	if q.Suspects = nodesOf(failed); len(failed) == 0 {
 		q.Suspects = slices.Clone(q.Servers)
 	}
-	refusals := q.tellFailedCalls()
-	what := string(finding.Silent)
+	q.tellOnset()
+	q.tellFailedCalls()
 	if e, ok := first(left.Exits, q.keepsDown); ok {
-		what = q.judgeExit(e, left.Logs)
-	} else if len(refusals) > 0 { // the names of the servers must not decide which error counts
-		r := slices.MinFunc(refusals, func(a, b refusal) int { return cmp.Compare(gistOf(a.call), gistOf(b.call)) })
-		q.Cause.Fate, q.Cause.Detail = finding.Refusing, gistOf(r.call)
-		q.blame(finding.Responds, r.code)
-		what = r.from + " responds with " + outcomeOf(r.call)
+		q.Summary.Headline = q.Harm + ": " + q.judgeExit(e, left.Logs)
+		q.Title = q.Summary.Headline
+		return
 	}
-	q.Title = q.Harm + ": " + what
-	q.Summary.Headline = q.Title
+	q.Summary.Headline = q.Harm + ": " + q.judgeRefusals(failed)
+	q.Title = q.Summary.Headline + q.judgeComplaints(left.Logs)
+}
+
+// withoutRedirects leaves out the calls that a server has redirected, as it does without faults. It keeps them if there are no others.
+func withoutRedirects(calls []run.Call) []run.Call {
+	if rest := slices.DeleteFunc(slices.Clone(calls), func(c run.Call) bool { return c.IsRedirect }); len(rest) > 0 {
+		return rest
+	}
+	return calls
+}
+
+// tellOnset tells the last success before an outage, and when the first suspect has started since then.
+func (q *inquiry) tellOnset() {
+	write := q.LastSuccess
+	if write == nil {
+		return
+	}
+	q.tell(moment{time: kernel.Time(write.Return.Time)}, nil, "%s confirmed %s; no later write succeeded", write.Node, write.Text)
+	if start, ok := q.lastStart(q.Suspects[0]); ok && start.event > write.Return.Event {
+		q.tell(start.moment, nil, "%s started again", start.node)
+	}
+}
+
+// judgeRefusals identifies an outage by the error of one of its calls, and returns that error in words.
+func (q *inquiry) judgeRefusals(failed []run.Call) (what string) {
+	var refusals []refusal
+	for _, c := range failed {
+		if r, ok := q.wire.responseTo(&c); ok && !c.IsTimedOut {
+			refusals = append(refusals, refusal{r, &c})
+		}
+	}
+	if len(refusals) == 0 {
+		return string(finding.Silent)
+	}
+	// The names of the servers must not decide which error counts.
+	r := slices.MinFunc(refusals, func(a, b refusal) int { return cmp.Compare(gistOf(a.call), gistOf(b.call)) })
+	q.Cause.Fate, q.Cause.Detail = finding.Refusing, gistOf(r.call)
+	q.blame(finding.Responds, r.code)
+	return r.from + " responds with " + outcomeOf(r.call)
 }
 
 // refusal is the error with which a server has responded to a call.
@@ -43,18 +80,15 @@ type refusal struct {
 	call *run.Call
 }
 
-// tellFailedCalls tells the calls of an outage, and returns those that have got a response.
-func (q *inquiry) tellFailedCalls() (refusals []refusal) {
+func (q *inquiry) tellFailedCalls() {
 	for _, c := range q.Others {
 		r, ok := q.wire.responseTo(&c)
 		if !ok || c.IsTimedOut {
 			q.tell(moment{time: kernel.Time(c.Return.Time)}, nil, "%s did not respond to %s; the client got %s", c.Node, c.Text, outcomeOf(&c))
 			continue
 		}
-		q.tell(r.moment, r.code, "%s responded to %s with %s%s", r.from, c.Text, outcomeOf(&c), r.detour())
-		refusals = append(refusals, refusal{r, &c})
+		q.tell(r.moment, r.code, "%s %s%s", r.from, responded(&c), r.detour())
 	}
-	return refusals
 }
 
 // keepsDown reports whether an exit has ended the latest process of its node, and no later process has lived much longer.
@@ -76,6 +110,7 @@ func (q *inquiry) judgeExit(e simgo.Exit, logs []artifact.LogLine) (what string)
 		words := human.Shorten(artifact.WithoutColors(line.Text), longest)
 		q.Cause.Detail, what = mask.Words(words), what+": "+words
 	}
+	q.tellDamagedFile(e.Node, e.Last)
 	q.tell(moment{time: e.First}, code, "%s exited with code %d, %s in all", e.Node, e.Code, human.Plural(e.Times, "time"))
 	q.blame(finding.Exits, code)
 	q.Suspects = append([]string{e.Node}, slices.DeleteFunc(q.Suspects, func(node string) bool { return node == e.Node })...)
@@ -100,11 +135,25 @@ func (q *inquiry) judgePanic(f *kernel.Failure) {
 	if start, ok := q.lastStart(f.Node); ok && start.time > 0 {
 		q.tell(start.moment, nil, "%s started again", f.Node)
 	}
+	q.tellDamagedFile(f.Node, f.Time)
 	q.tell(q.now(), code, "%s panicked", f.Node)
 	q.blame(finding.Panics, code)
 	if own := failure.OwnLines(f.Stack); len(own) > 0 {
 		q.mention(finding.LastCall, codeAt(own[0]))
 	}
+}
+
+// tellDamagedFile tells which damaged file a process has last opened before its end.
+func (q *inquiry) tellDamagedFile(node string, end kernel.Time) {
+	start, ok := last(q.changes, func(c change) bool { return c.node == node && c.kind == kernel.Started && c.time <= end })
+	if !ok || start.loading.damaged.loss.Path == "" {
+		return
+	}
+	o, file := start.loading.damaged, start.loading.damaged.loss.Path
+	if o.isEmpty {
+		file += ", which was empty"
+	}
+	q.tell(o.moment, nil, "%s opened %s; the power loss at %v had undone changes to it", node, file, rounded(o.loss.At))
 }
 
 // damagedBeforeStart returns the file that has lost most changes, if a node's previous process has ended in a power loss.

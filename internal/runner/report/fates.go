@@ -18,7 +18,6 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/source"
 	"github.com/hmdsefi/faultline/internal/runner/wording"
 	"github.com/hmdsefi/faultline/kernel"
-	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
 // A failure of a workload prints what has become of its values. The artifact has the whole story.
@@ -32,7 +31,7 @@ func (j Job) fatesOf(x *run.Result) []run.Fate {
 		if omitted > 0 {
 			s.Notes = append(slices.Clip(s.Notes), fmt.Sprintf("the run has %s before its last step", human.Plural(omitted, "further fault")))
 		}
-		s.Steps = slices.Concat(faults, lossSteps(x, fates[i]), roleSteps(x, s.Steps), s.Steps)
+		s.Steps = slices.Concat(faults, lossSteps(x, fates[i]), roleSteps(x, fates[i]), s.Steps)
 		slices.SortStableFunc(s.Steps, func(a, b artifact.FateStep) int { return cmp.Compare(a.Time, b.Time) })
 	}
 	return fates
@@ -91,7 +90,7 @@ func lossSteps(x *run.Result, fate run.Fate) (steps []artifact.FateStep) {
 	}
 	for _, volume := range x.System.Evidence.Disks.Volumes() {
 		losses := volume.Losses()
-		if len(losses) == 0 {
+		if len(losses) == 0 || fate.Damage == finding.Panic && volume.Node().Name() != fate.Suspects[0] {
 			continue
 		}
 		at := losses[len(losses)-1].At
@@ -124,7 +123,7 @@ func writeFates(b *strings.Builder, j Job, x *run.Result, small *shrinker.Result
 		if f.Damage == finding.Panic {
 			writeSection(b, "stack", stackLines(x.Failure))
 		} else {
-			writeSuspects(b, x, passing, f.Suspects)
+			writeSuspects(b, x, passing, f)
 		}
 	}
 	if j.PinMismatch != "" {
@@ -153,28 +152,6 @@ func writeCheck(b *strings.Builder, j Job, f *kernel.Failure, hasWaited bool, sm
 		b.WriteString(nextLine + stoppedByRealTime)
 	}
 	b.WriteString("\n")
-}
-
-// roleSteps returns the latest times at which a server has gained a role, between the first fault or step and the last step.
-func roleSteps(x *run.Result, steps []artifact.FateStep) (gains []artifact.FateStep) {
-	const most = 2
-	if len(steps) == 0 {
-		return nil
-	}
-	since := min(steps[0].Time, artifact.Duration(firstFault(x)))
-	for r := range x.System.Sim.Records() {
-		at := artifact.Duration(r.Time)
-		if at > steps[len(steps)-1].Time {
-			break
-		}
-		changes, _ := fact.Roles.Of(&r)
-		for _, c := range changes {
-			if c.Has && at >= since {
-				gains = append(gains, artifact.FateStep{Time: at, Record: r.Index, Text: c.Node + " became " + c.Role})
-			}
-		}
-	}
-	return gains[max(len(gains)-most, 0):]
 }
 
 // callLines returns the operations that contradict each other. If they are no write and a response, the checker's words say more.

@@ -6,26 +6,30 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/human"
-	"github.com/hmdsefi/faultline/internal/mask"
+	"github.com/hmdsefi/faultline/internal/runner/logs"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/shrinker"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
 // writeSuspects says what some servers do instead of recovering. passing may be nil.
-func writeSuspects(b *strings.Builder, x *run.Result, passing *shrinker.Passing, servers []string) {
-	if len(servers) == 0 {
+func writeSuspects(b *strings.Builder, x *run.Result, passing *shrinker.Passing, f run.Fate) {
+	if len(f.Suspects) == 0 {
 		return
 	}
-	writeSection(b, "where goroutines wait", waitLines(x, servers))
-	title, usual := "what programs repeat only after the first fault", logsBefore(x, firstFault(x))
+	writeSection(b, "where goroutines wait", waitLines(x, f.Suspects))
+	all := x.System.Evidence.Logs
+	title := "what programs log only after the first fault"
+	usual, lines := logs.Split(all, firstFault(x))
 	if passing != nil {
-		title, usual = "what programs repeat only in the failing run", passing.Run.System.Evidence.Logs
+		title, usual, lines = "what programs log only in the failing run", passing.Run.System.Evidence.Logs, all
 	}
-	writeSection(b, title, repeatedLines(x.System.Evidence.Logs, usual))
+	if f.LastSuccess != nil {
+		_, lines = logs.Split(lines, kernel.Time(f.LastSuccess.Return.Time))
+	}
+	writeSection(b, title, messageLines(logs.Unusual(lines, usual), f.LastSuccess != nil))
 }
 
 // waitLines returns the goroutines of some servers that have waited long in their own code.
@@ -50,40 +54,26 @@ func firstFault(x *run.Result) kernel.Time {
 	return first
 }
 
-func logsBefore(x *run.Result, end kernel.Time) []artifact.LogLine {
-	return slices.DeleteFunc(slices.Clone(x.System.Evidence.Logs), func(l artifact.LogLine) bool { return l.Time >= end })
-}
-
-// repeatedLines returns the lines that programs have printed most often, apart from those that are like a usual line.
-func repeatedLines(logs, usual []artifact.LogLine) (lines []string) {
-	const most, longest = 3, 170
-	type repeat struct {
-		first artifact.LogLine
-		times int
-	}
-	isUsual, byWords := map[string]bool{}, map[string]*repeat{}
-	for _, l := range usual {
-		isUsual[wordsOfLog(l)] = true
-	}
-	var repeats []*repeat
-	for _, l := range logs {
-		words := wordsOfLog(l)
-		if isUsual[words] {
-			continue
+// messageLines returns the messages that programs repeat most. A program may give up after one warning, so it adds the
+// first messages if those are known to follow the onset of an outage.
+func messageLines(messages []logs.Message, followOnset bool) (lines []string) {
+	const most, mostRepeated, longest = 4, 3, 150
+	repeated := slices.DeleteFunc(slices.Clone(messages), func(m logs.Message) bool { return m.Times < 2 })
+	slices.SortStableFunc(repeated, func(a, b logs.Message) int { return cmp.Compare(b.Times, a.Times) })
+	shown := repeated[:min(len(repeated), mostRepeated)]
+	if followOnset {
+		shown = shown[:min(len(shown), most/2)]
+		for _, m := range messages {
+			if len(shown) < most && !slices.Contains(shown, m) {
+				shown = append(shown, m)
+			}
 		}
-		if byWords[words] == nil {
-			byWords[words] = &repeat{first: l}
-			repeats = append(repeats, byWords[words])
-		}
-		byWords[words].times++
 	}
-	repeats = slices.DeleteFunc(repeats, func(r *repeat) bool { return r.times < 2 })
-	slices.SortStableFunc(repeats, func(a, b *repeat) int { return cmp.Compare(b.times, a.times) })
-	for _, r := range repeats[:min(len(repeats), most)] {
-		text := human.Shorten(artifact.WithoutColors(r.first.Text), longest)
-		lines = append(lines, fmt.Sprintf("%d times, first %s at %.3fs: %s", r.times, r.first.Node, r.first.Time.Sub(0).Seconds(), text))
+	for _, m := range messages {
+		if slices.Contains(shown, m) {
+			text := human.Shorten(logs.Text(m.First), longest)
+			lines = append(lines, fmt.Sprintf("%.3fs  %s, %s: %s", m.First.Time.Sub(0).Seconds(), m.First.Node, human.Plural(m.Times, "time"), text))
+		}
 	}
 	return lines
 }
-
-func wordsOfLog(l artifact.LogLine) string { return mask.Words(artifact.WithoutColors(l.Text)) }

@@ -180,7 +180,7 @@ type Evidence struct {
 	Groups       []artifact.Group         // groups of nodes
 	Versions     []artifact.Setting       // of the real servers that took part
 	Files        func() map[string][]byte // returns the files of the final check that failed
-	Logs         []artifact.LogLine       // what programs printed; only of a run with a full trace
+	Logs         []artifact.LogLine       // what programs printed; only of a run with a full trace or a follower
 	Stacks       []simgo.StackGroup       // of the programs' goroutines at a failure; only of a run for a report
 	Exits        []simgo.Exit             // how programs have ended by themselves
 	BrokenReads  []simgo.BrokenRead       // only a run with a full trace has them

@@ -23,6 +23,8 @@ type Violation struct {
 	Shown   *Call // has written the old, repeated or refused value that this response has
 	// Others are further calls that the checker names. In an outage they are the latest call that has failed at each server.
 	Others []Call
+	// LastSuccess is the last write that was confirmed before an outage. It may be nil.
+	LastSuccess *Call
 
 	// Controls are values that were confirmed early in the run. Where none of them shows, no value can be seen.
 	Controls []string
@@ -66,7 +68,9 @@ type Fate struct {
 // FatesWith returns a fate of the run for each of some causes that it has.
 func (r *Result) FatesWith(causes []finding.WorkloadCause) (fates []Fate) {
 	for _, cause := range causes {
-		isSame := func(f Fate) bool { return f.Cause.Signature("") == cause.Signature("") }
+		isSame := func(f Fate) bool {
+			return f.Cause.Signature("") == cause.Signature("") && f.Cause.Complaints.Agree(cause.Complaints)
+		}
 		if i := slices.IndexFunc(r.Fates, isSame); i >= 0 {
 			fates = append(fates, r.Fates[i])
 		}

@@ -46,7 +46,11 @@ func (k *Kind) explainFates(ex *postmortem.Explainer, c postmortem.Case, full *r
 	isTold := func(f run.Fate) bool {
 		return slices.ContainsFunc(k.told, func(told finding.WorkloadCause) bool { return told.Joins(f.Cause) })
 	}
-	if fresh := slices.DeleteFunc(slices.Clone(causes), isTold); len(fresh) > 0 && isFinding {
+	fresh := slices.DeleteFunc(slices.Clone(causes), isTold)
+	if len(fresh) > 0 { // the same check has failed before, but for another cause
+		c.NotShrunk = ""
+	}
+	if len(fresh) > 0 && isFinding {
 		causes = fresh
 	}
 	for _, f := range causes {

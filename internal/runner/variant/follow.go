@@ -13,7 +13,7 @@ func Follow(try Try, c run.Config, x *run.Result) {
 	}
 	c.Follow, c.Patience = x.Violations, x.Patience
 	c.Level, c.Contents, c.Silent, c.Goroutines, c.Debugger = kernel.LevelHash, false, true, false, nil
-	if x.Failure.Kind == kernel.KindPanic || len(x.System.Evidence.Exits) > 0 { // only a full trace has logs and damaged files
+	if x.Failure.Kind == kernel.KindPanic { // only a full trace has the damaged files
 		c.Level = kernel.LevelFull
 	}
 	replay := try(c)

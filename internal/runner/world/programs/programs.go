@@ -188,7 +188,7 @@ func (p *Set) Configure(c run.Config, maxDelay time.Duration) {
 	if c.Alternatives != nil {
 		p.Runtime.ListAlternatives(c.Alternatives)
 	}
-	p.Logs = logs.Recorder{Keep: c.Level == kernel.LevelFull, Display: c.Display}
+	p.Logs = logs.Recorder{Keep: c.Level == kernel.LevelFull || len(c.Follow) > 0, Display: c.Display}
 	p.Runtime.OnOutput = func(n *kernel.Node, stream int, b []byte) []byte {
 		c.Debugger.Output(n, stream, b)
 		for _, role := range p.roles {
