@@ -163,6 +163,9 @@ func (c *cluster) learn(op operation, r result) {
 		c.noteHabit(op, r)
 		c.noteIdleError(r)
 	}
+	if op.object != nil && !op.function.isWrite {
+		c.outages.noteRead(r)
+	}
 	if op.function.changesMembers && r.Status == history.Unknown {
 		c.members.isUnsure = true
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 
 	"github.com/hmdsefi/faultline/history"
 )
@@ -61,7 +62,7 @@ func (c *cluster) whileCalled(server int, does role) role {
 func (c *cluster) stayingRole(server int) role {
 	pace := c.outages.newPace(c.names[server])
 	return role{
-		demand: pace.rounds,
+		demand: func() int { return pace.roundsSlowedBy(c.outages.slowdownAt(server)) },
 		plan: func(r *rand.Rand, id string) task {
 			op := c.objects[r.IntN(len(c.objects))].random(r, id)
 			if r.IntN(4) == 3 && c.freshest != nil {
@@ -115,10 +116,13 @@ func (c *cluster) roamingRole() role {
 	}
 }
 
-// readBack reads the effect of a write at each server in turn, beginning with node.
+// readBack reads the effect of a write at each server in turn, beginning with node. It leaves out the idle followers.
 func (c *caller) readBack(round int, write operation, node string) {
 	for i := 0; i < len(c.called()) && write.readBack != nil && c.now() < c.quiet(); i++ {
-		c.call(round, *write.readBack, node)
+		var isIdle bool
+		if c.simulator(func() { isIdle = c.outages.isIdleFollower(slices.Index(c.names, node)) }); !isIdle {
+			c.call(round, *write.readBack, node)
+		}
 		node = c.after(node)
 	}
 }

@@ -40,10 +40,11 @@ type outages struct {
 	backlog    int    // writes that follow that write
 	isSilent   bool   // clients do nothing more after the backlog
 
-	refuses []bool        // for each server, whether it has refused its last write, as a follower does
-	burstAt time.Duration // when the last bursts have begun
-	bursts  []int         // for each server, the writes that its burst client owes
-	probes  []int         // for each server, the rounds that its probing client owes
+	refuses      []bool        // for each server, whether it has refused its last write, as a follower does
+	refusesReads []bool        // the same for its last read
+	burstAt      time.Duration // when the last bursts have begun
+	bursts       []int         // for each server, the writes that its burst client owes
+	probes       []int         // for each server, the rounds that its probing client owes
 
 	missed     []int // for each server, the writes that were confirmed since it went away
 	mostMissed int
@@ -61,7 +62,7 @@ const (
 func watchOutages(c *cluster) *outages {
 	n := len(c.servers)
 	o := &outages{cluster: c, draws: c.parts.Sim.Stream("workload"), lookedAt: -1, exits: map[*kernel.Node]time.Duration{}}
-	o.away, o.refuses = make([]bool, n), make([]bool, n)
+	o.away, o.refuses, o.refusesReads = make([]bool, n), make([]bool, n), make([]bool, n)
 	o.bursts, o.probes, o.missed = make([]int, n), make([]int, n), make([]int, n)
 	for _, server := range c.servers {
 		server.Watch(o)
@@ -282,11 +283,13 @@ const fullSpeed = 2
 
 // rounds returns 1 if the client begins a round at this tick, and 0 otherwise. Clients slow down while nothing changes,
 // so an outage of minutes costs few more operations than a short one.
-func (p pace) rounds() int {
+func (p pace) rounds() int { return p.roundsSlowedBy(1) }
+
+func (p pace) roundsSlowedBy(factor int64) int {
 	if p.isSilent && p.hasWritten {
 		return 0
 	}
-	return p.oneIn(max(fullSpeed, p.ticksSinceChange()/8))
+	return p.oneIn(factor * max(fullSpeed, p.ticksSinceChange()/8))
 }
 
 func (p pace) roundsAtFullSpeed() int { return p.oneIn(fullSpeed) }
