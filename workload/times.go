@@ -55,12 +55,15 @@ func timesOf(opt Options, first *lessons, lease time.Duration) times {
 // system, so it gets the rest of its bound without them.
 func (t times) stallsWithin() time.Duration { return t.within / 4 }
 
-// roundUp doubles the shortest takeover until it is at least d. So a small edit of the system seldom changes what a
-// seed or a pin means.
+// roundUp returns the first of 0.5s, 0.75s, 1s, 1.5s, 2s, 3s and so on that is at least d. So a small edit of the system
+// seldom changes what a seed or a pin means.
 func roundUp(d time.Duration) time.Duration {
 	rounded := shortestTakeover
-	for rounded < d {
+	for rounded*3/2 < d {
 		rounded *= 2
+	}
+	if rounded < d {
+		return rounded * 3 / 2
 	}
 	return rounded
 }
