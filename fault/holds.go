@@ -61,7 +61,7 @@ func (s *Survey) Holds(length time.Duration) (trials []Trial) {
 		trials = append(trials, trial)
 	}
 	for _, site := range s.sites {
-		for _, calls := range routesOf(site.visits) {
+		for _, calls := range s.routesOf(site.visits) {
 			for i, v := range calls {
 				isInLoop := i >= mostHolds && i < len(calls)-mostHolds
 				if isInLoop || !s.isTested(v.Node) && !slices.Contains(s.in.groups["clients"], v.Node) {

@@ -21,8 +21,9 @@ type Survey struct {
 	in           *Injector
 	rules        Rules
 	reliable     []string
-	began        kernel.Time // earlier calls are only counted
-	notesLate    bool        // see Survey.Late
+	replicas     [][]*kernel.Node // see Survey.TreatAsEqual
+	began        kernel.Time      // earlier calls are only counted
+	notesLate    bool             // see Survey.Late
 	ended        bool
 	step         string // see Survey.BeginStep
 	isSpared     bool

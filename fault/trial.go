@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/hmdsefi/faultline/kernel"
 )
@@ -15,6 +16,8 @@ type Trial struct {
 	Site  string // identifies the site in all runs of one binary
 	Step  string // of a scenario; may be empty
 	Place Place  // of the call; a named point has its name in place of lines
+	// Ends is when the fault is over, if it strikes that call.
+	Ends time.Duration
 	// Rank orders the trials of a search. The main route of every site comes before other routes, and mild faults
 	// come before harsh faults.
 	Rank int
@@ -65,7 +68,7 @@ func (s *Survey) Trials(round int, known []string) (trials []Trial, more bool) {
 // trialsAt is [Survey.Trials] for some visits of one site. isWanted selects among the trialTypes.
 func (s *Survey) trialsAt(key string, visits []*visit, round int, isWanted func(order int) bool) (trials []Trial, more bool) {
 	var calls []*visit
-	routes := routesOf(visits)
+	routes := s.routesOf(visits)
 	for order, typ := range trialTypes {
 		if !isWanted(order) {
 			continue
@@ -73,7 +76,7 @@ func (s *Survey) trialsAt(key string, visits []*visit, round int, isWanted func(
 		order = max(order, basicTypes-1)
 		rank, routes := order, routes
 		if typ.perPeer {
-			routes = firstToEachPeer(visits)
+			routes = s.firstToEachPeer(visits)
 		}
 		for _, route := range routes {
 			calls = calls[:0]
@@ -153,12 +156,12 @@ type route struct {
 	serves *surveyedSite
 }
 
-func routeOf(v *visit) (r route) {
+func (s *Survey) routeOf(v *visit) (r route) {
 	if v.Call != nil {
 		r.code = v.Call.Code.Route
 	}
 	if v.Call != nil && v.Op != kernel.OpAnswer {
-		r.peer = v.Call.Peer
+		r.peer = s.standIn(v.Node, v.Call.Peer)
 	}
 	if v.serves != nil {
 		r.serves = v.serves.site
@@ -166,17 +169,34 @@ func routeOf(v *visit) (r route) {
 	return r
 }
 
+// TreatAsEqual says that some servers are equal replicas. The calls among them then take one route. s may be nil.
+func (s *Survey) TreatAsEqual(replicas []*kernel.Node) {
+	if s != nil {
+		s.replicas = append(s.replicas, replicas)
+	}
+}
+
+// standIn returns one node for all peers that are replicas of a caller, and any other peer itself.
+func (s *Survey) standIn(caller, peer *kernel.Node) *kernel.Node {
+	for _, equal := range s.replicas {
+		if slices.Contains(equal, caller) && slices.Contains(equal, peer) {
+			return equal[0]
+		}
+	}
+	return peer
+}
+
 // routesOf groups the visits of a site, with the main route first.
-func routesOf(visits []*visit) (routes [][]*visit) {
-	for _, group := range groupBy(visits, mostRoutes, routeOf) {
+func (s *Survey) routesOf(visits []*visit) (routes [][]*visit) {
+	for _, group := range groupBy(visits, mostRoutes, s.routeOf) {
 		routes = append(routes, byEndpoints(group)...)
 	}
 	return routes
 }
 
 // firstToEachPeer returns a route with one visit for each peer.
-func firstToEachPeer(visits []*visit) [][]*visit {
-	routes := groupBy(visits, mostRoutes, func(v *visit) *kernel.Node { return routeOf(v).peer })
+func (s *Survey) firstToEachPeer(visits []*visit) [][]*visit {
+	routes := groupBy(visits, mostRoutes, func(v *visit) *kernel.Node { return s.routeOf(v).peer })
 	for i := range routes {
 		routes[i] = routes[i][:1]
 	}
@@ -242,6 +262,7 @@ func (s *Survey) trial(typ *trialType, v *visit) Trial {
 		Site:          v.site.key,
 		Step:          v.step,
 		Place:         place,
+		Ends:          v.at.Sub(0) + f.Grace + f.For,
 		Reads:         s.onlyReads(v),
 		CompletesStep: s.completesStep(v),
 		Suspect:       s.suspectOf(typ.kind, v),

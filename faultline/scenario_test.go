@@ -168,7 +168,7 @@ func with(f func(t *testing.T, w *World)) func(*testing.T, *World) {
 func scenarios() map[string]scenario {
 	all := siteScenarios()
 	maps.Copy(all, hintScenarios())
-	for _, part := range []map[string]scenario{findingScenarios(), panicScenarios(), hangScenarios(), limitScenarios(), checkScenarios(), stateScenarios(), workerScenarios(), expectScenarios(), failoverScenarios(), leaseScenarios(), programScenarios(), stateOfProgramScenarios()} {
+	for _, part := range []map[string]scenario{findingScenarios(), panicScenarios(), hangScenarios(), limitScenarios(), checkScenarios(), stateScenarios(), workerScenarios(), expectScenarios(), failoverScenarios(), firstRoundScenarios(), leaseScenarios(), programScenarios(), stateOfProgramScenarios()} {
 		maps.Copy(all, part)
 	}
 	return all

@@ -205,6 +205,7 @@ func (c *cluster) setDefaults() {
 		})
 	}
 	c.parts.Plan.SetDefaultRules(rules)
+	c.parts.Plan.Kinds = func() [][]*kernel.Node { return c.pools }
 	c.parts.Plan.ShardTakeover = c.lessons.topology.shardTakeover
 	if c.parts.Plan.IsDefault {
 		c.parts.Plan.SetOwnLengths(c.times.faultPhase, c.times.takeover)

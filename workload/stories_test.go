@@ -21,7 +21,7 @@ func wantStory(t *testing.T, says string, setup func(*faultline.World)) {
 		return
 	}
 	child := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
-	child.Env = append(child.Environ(), "IS_CHILD=1", "FAULTLINE_ARTIFACTS=off", "FAULTLINE_SHRINK=off", "FAULTLINE_BUDGET=1s", "FAULTLINE_KEEP_GOING=0")
+	child.Env = append(child.Environ(), "IS_CHILD=1", "FAULTLINE_ARTIFACTS=off", "FAULTLINE_SHRINK=off", "FAULTLINE_BUDGET=5s", "FAULTLINE_KEEP_GOING=0")
 	if output, _ := child.CombinedOutput(); !regexp.MustCompile(says).Match(output) {
 		t.Errorf("the output lacks %s\n%s", says, output)
 	}

@@ -15,21 +15,23 @@ const acceptFactor = 3
 // Watchdog limits the CPU time of a search, because pure computation counts as no work.
 type Watchdog struct {
 	FreeRuns int // the first runs do not count, such as a run that also starts services
+	// FreeTime is what the search may use before any row is ended. It keeps noise from ending the first rows, which are small.
+	FreeTime time.Duration
 
-	limit, used time.Duration
+	limit       func() time.Duration
+	isAccepting bool
+	used        time.Duration
 	hasCut      bool
 }
 
-// NewWatchdog returns a watchdog with a limit. isAccepting says that the search records failures for --accept.
-func NewWatchdog(limit time.Duration, isAccepting bool) *Watchdog {
-	if isAccepting {
-		limit *= acceptFactor
-	}
-	return &Watchdog{limit: limit}
+// NewWatchdog returns a watchdog with a limit, which may change when the first run asks for another budget. isAccepting says
+// that the search records failures for --accept.
+func NewWatchdog(limit func() time.Duration, isAccepting bool) *Watchdog {
+	return &Watchdog{limit: limit, isAccepting: isAccepting}
 }
 
-// HasCut reports whether the watchdog has canceled a run, so that the test's runs depend on the machine.
-func (w *Watchdog) HasCut() bool { return w.hasCut }
+// HasCut reports whether the watchdog has canceled a run, so that the test's runs depend on the machine. w may be nil.
+func (w *Watchdog) HasCut() bool { return w != nil && w.hasCut }
 
 // charge counts the CPU time of the nth run, from 1.
 func (w *Watchdog) charge(cpu time.Duration, n int) {
@@ -40,8 +42,12 @@ func (w *Watchdog) charge(cpu time.Duration, n int) {
 
 // cuts ends the current row of a plan if it has used its share of the limit. It reports whether that has canceled a run.
 func (w *Watchdog) cuts(p *search.Plan) bool {
+	limit := w.limit()
+	if w.isAccepting {
+		limit *= acceptFactor
+	}
 	_, granted := p.Progress()
-	cuts := w.used >= w.limit/100*time.Duration(granted) && p.Cut()
+	cuts := w.used >= max(time.Duration(float64(limit)*granted), w.FreeTime) && p.Cut()
 	w.hasCut = w.hasCut || cuts
 	return cuts
 }
@@ -60,5 +66,5 @@ func (l *loop) showProgress() {
 	l.shown = time.Now()
 	spent, _ := l.plan.Progress()
 	_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: %s: %s %s so far, %d%% of its budget\n",
-		l.T.Name(), human.Grouped(l.sweep.runs), progress.Unit, min(spent, 100))
+		l.T.Name(), human.Grouped(l.sweep.runs), progress.Unit, min(int(100*spent), 100))
 }

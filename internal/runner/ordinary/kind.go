@@ -137,7 +137,8 @@ func (k *Kind) Plan(settings search.Settings) *driver.Search {
 	if k.search.Plan == nil || k.Accepting || k.wasCutShort || k.sweep.Options.KeepGoing {
 		_, budget := test.Budget(settings.Budget)
 		k.search.Plan, k.search.IsResumed = search.ForTest(settings, test), true
-		k.search.Watchdog = driver.NewWatchdog(max(watchdogFactor*budget, leastWatchdog), k.Accepting)
+		limit := func() time.Duration { return max(watchdogFactor*budget, leastWatchdog) }
+		k.search.Watchdog = driver.NewWatchdog(limit, k.Accepting)
 		k.search.Progress = driver.Progress{Unit: "schedules", Every: 4 * time.Second}
 	}
 	k.wasCutShort = k.Default.Failure != nil

@@ -70,5 +70,5 @@ func (r Recorded) Blames(trial fault.Trial) bool {
 // WithFaultOf returns the run of a trial. It has the name under which the search of call sites makes it, so that
 // search need not repeat it.
 func (r Recorded) WithFaultOf(trial fault.Trial) Nearby {
-	return Nearby{Schedule: r.Schedule, Experiment: r.Phase().With(trial.Fault), How: "with its fault at another call"}
+	return Nearby{Schedule: r.Schedule, Experiment: r.Phase().With(trial), How: "with its fault at another call"}
 }

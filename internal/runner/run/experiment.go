@@ -62,6 +62,8 @@ type Conditions struct {
 	FaultPhase time.Duration
 	// AtFullLength is the same experiment without FaultPhase. It confirms a failure that a shorter run may have caused.
 	AtFullLength Experiment
+	// FaultsEnd, unless it is 0, is when the last fault is over. The fault phase of a workload ends one takeover later.
+	FaultsEnd time.Duration
 }
 
 // Stage is what a world shows an experiment at the start of a phase.
@@ -70,7 +72,7 @@ type Stage struct {
 	Injector *fault.Injector
 	Rules    fault.Rules    // that hold in this phase
 	Reliable []string       // services whose calls must succeed
-	Cluster  func() Cluster // valid only in the work phase
+	Cluster  func() Cluster // its times are valid only in the work phase
 }
 
 // Armed is what an experiment adds to a phase.
@@ -97,6 +99,9 @@ type Cluster struct {
 	CanResize    bool              // the test has a quiet phase, and no script that relies on its time
 	Unrestricted bool              // faults have no budget
 	Writes       takeover.Writes   `json:",omitempty"`
+	// Kinds has the servers that do the same job, such as the replicas and their coordinators. Within a kind, the server
+	// that has sent the most messages so far comes first.
+	Kinds [][]string `json:",omitempty"`
 
 	// HasListedOperations says that one client sends a short list of operations, each once.
 	HasListedOperations bool

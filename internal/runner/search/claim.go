@@ -14,8 +14,17 @@ type Claim struct {
 	Accounts  report.Accounts    // of the systematic searches of a system
 	Unmet     string             // why a bound that the user has asked for is not complete; may be empty
 
-	// These fields say what the searches that can be finished have left.
-	FirstRound, All Remainder
+	Rounds       // of the searches that can be finished
+	Lead   *Lead // nil unless the table has a leading search, which fills it in
+}
+
+// Rounds says what some searches have left.
+type Rounds struct{ FirstRound, All Remainder }
+
+// Lead says what the search of [Table.Lead] has left until it has tried each of its cases once.
+type Lead struct {
+	Name string // of the search
+	Rounds
 }
 
 // Remainder is the unfinished part of an enumeration.
@@ -27,28 +36,39 @@ type Remainder struct {
 }
 
 // Leave notes a run that was not made. work is an estimate, which includes the runs that it would have led to.
-func (c *Claim) Leave(isInFirstRound bool, work time.Duration) {
-	c.All.add(work)
+func (r *Rounds) Leave(isInFirstRound bool, work time.Duration) {
+	r.All.add(work)
 	if isInFirstRound {
-		c.FirstRound.add(work)
+		r.FirstRound.add(work)
 	}
 }
+
+// IsUnknown reports whether no run has shown what the remaining runs cost.
+func (r *Remainder) IsUnknown() bool { return r.work == 0 }
 
 func (r *Remainder) add(work time.Duration) {
 	r.Runs++
 	r.work += work
 }
 
-// estimate sets the budget for enumerations that have done some work, and that get a share of the budget. It adds
-// a margin for runs that are not known yet, and rounds the result so that it is easy to type.
-func (r *Remainder) estimate(done time.Duration, percent int) {
+// The margins of an estimate, in percent.
+const (
+	closeMargin = 110 // the runs are known
+	roughMargin = 150 // the runs will reveal further runs
+)
+
+// estimate sets the budget for enumerations that have done some work, and that get a share of the budget. It rounds the
+// result up, so that it is easy to type.
+func (r *Remainder) estimate(done time.Duration, percent, margin int) {
 	if r.Runs == 0 {
 		return
 	}
-	const margin = 150 // percent
-	budget, unit := (done+r.work)/time.Duration(percent)*margin, time.Second
-	if budget > time.Minute {
+	budget, unit := (done+r.work)/time.Duration(percent)*time.Duration(margin), time.Second
+	switch {
+	case budget > 10*time.Minute:
 		unit = time.Minute
+	case budget > time.Minute:
+		unit = 10 * time.Second
 	}
 	r.Budget = budget.Truncate(unit) + unit
 }

@@ -16,6 +16,8 @@ type row struct {
 	strategy Strategy
 	// share is the row's part of the budget. The row also gets what the rows above it have left.
 	share time.Duration
+	// borrows lets the row use the whole budget. The rows below then get that much less, beginning with the next row.
+	borrows bool
 	// leaves is the percentage of that work which the row must leave to the rows below.
 	leaves int
 	// lastRound, unless it is 0, ends the row before the first run of a later round. A row below has the same strategy.
@@ -49,6 +51,9 @@ type Plan struct {
 	searches      []*systematic // of a system, in the order of its summary
 	finitePercent int           // the share of the searches that can be finished
 	finiteWork    time.Duration // of the first seed and those searches
+	lead          *systematic   // see [Table.Lead]; may be nil
+	leadPercent   int           // its share
+	besideLead    time.Duration // the work of the other strategies before it completes its first round
 
 	current  int             // row
 	granted  time.Duration   // the shares of the rows up to the current row
@@ -81,6 +86,9 @@ func (p *Plan) enter(i int) {
 	r := p.row()
 	p.granted += r.share
 	p.reserved = percentOf(max(p.granted-p.spent, 0), r.leaves)
+	if r.borrows {
+		p.besideLead = p.spent - p.work[r.strategy]
+	}
 	if r.isLate && p.runs[r.strategy] > 0 {
 		p.SkipRow()
 	}
@@ -96,7 +104,15 @@ func (p *Plan) left() time.Duration {
 	case p.row().asked > 0:
 		return p.row().asked - p.rowWork
 	}
-	return p.granted - p.reserved - p.spent
+	return p.limit() - p.spent
+}
+
+// limit returns how much of the budget may be spent when the current row ends.
+func (p *Plan) limit() time.Duration {
+	if p.current < len(p.rows) && p.row().borrows {
+		return p.budget
+	}
+	return p.granted - p.reserved
 }
 
 // runsLeft returns how many runs the current row may still make, whatever their work is.
@@ -173,7 +189,7 @@ func (p *Plan) Cut() bool {
 	if p.isRequired(p.proposed) {
 		return false
 	}
-	p.isCut, p.spent, p.proposed = true, max(p.spent, p.granted-p.reserved), nil
+	p.isCut, p.spent, p.proposed = true, max(p.spent, p.limit()), nil
 	return true
 }
 
@@ -218,15 +234,18 @@ func (p *Plan) BaseSeed() uint64 { return p.baseSeed }
 // Budget returns the work that the rows share.
 func (p *Plan) Budget() time.Duration { return p.budget }
 
-// Progress returns the percentage of the budget that is spent, and the percentage at which the current row ends.
-func (p *Plan) Progress() (spent, granted int) {
-	percent := max(p.budget/100, 1)
-	return int(p.spent / percent), int((p.granted - p.reserved) / percent)
+// Progress returns the fraction of the budget that is spent, and the fraction at which the current row ends.
+func (p *Plan) Progress() (spent, granted float64) {
+	whole := float64(max(p.budget, 1))
+	return float64(p.spent) / whole, float64(p.limit()) / whole
 }
 
 // Claim returns what the strategies have covered.
 func (p *Plan) Claim() *Claim {
 	c := &Claim{Budget: p.budget}
+	if p.lead != nil {
+		c.Lead = &Lead{Name: p.lead.search.Name}
+	}
 	for i, r := range p.rows {
 		if !slices.ContainsFunc(p.rows[:i], func(above row) bool { return above.strategy == r.strategy }) {
 			r.strategy.Claim(c)
@@ -236,8 +255,12 @@ func (p *Plan) Claim() *Claim {
 		return slices.IndexFunc(p.searches, func(s *systematic) bool { return s.search.Name == a.Search })
 	}
 	slices.SortStableFunc(c.Accounts, func(a, b report.Account) int { return place(a) - place(b) })
+	if p.lead != nil {
+		c.Lead.FirstRound.estimate(p.besideLead+p.work[p.lead], 100, closeMargin) // it borrows from all other rows
+		c.Lead.All.estimate(p.work[p.lead], p.leadPercent, closeMargin)
+	}
 	done := max(p.finiteWork, percentOf(p.budget, p.finitePercent)) // a watchdog can end a row early
-	c.FirstRound.estimate(done, p.finitePercent)
-	c.All.estimate(done, p.finitePercent)
+	c.FirstRound.estimate(done, p.finitePercent, roughMargin)
+	c.All.estimate(done, p.finitePercent, roughMargin)
 	return c
 }

@@ -56,6 +56,7 @@ const (
 	Opening Round = iota + 1 // Each kind of run reaches each request. This is the start of the first round.
 	FirstRound
 	LaterRound
+	Repetition // A search without an end has tried each of its cases.
 )
 
 // Run is a run that a strategy proposes.

@@ -11,8 +11,8 @@ import (
 const (
 	// DefaultSeeds is the most seeds that a system gets at the default budget.
 	DefaultSeeds = 200
-	// LeastSeeds is how many seeds it gets at that budget, however much work they take. A test that asks for fewer
-	// seeds wants a quick look, and gets no systematic search.
+	// LeastSeeds is how many seeds it gets at that budget, however much work they take, unless it asks for its own budget.
+	// A test that asks for fewer seeds wants a quick look, and gets no systematic search.
 	LeastSeeds = 20
 )
 
@@ -27,6 +27,9 @@ type System struct {
 type Table struct {
 	// When, unless it is nil, is a search that the first seed must show to fit.
 	When *Search
+	// Lead, unless it is nil, is a search in the laps whose first round may use the whole budget. The summary says how far
+	// that search has come.
+	Lead *Search
 	// InLaps has turns that are divided into laps. Each lap is as long as the laps before it together. So a bug costs at
 	// most a fixed multiple of what its own search needs.
 	InLaps []Turn
@@ -63,9 +66,13 @@ const (
 // lap is a part of a turn. It goes from one fraction of that turn to another, in units of 1/wholeTurn.
 type lap struct{ from, to int }
 
-const wholeTurn = 33
+const wholeTurn = 256
 
-var laps = [...]lap{{0, 1}, {1, 2}, {2, 4}, {4, 8}, {8, 16}, {16, wholeTurn}}
+// The laps before and after the first round of [Table.Lead] is completed.
+var (
+	earlyLaps = []lap{{0, 1}, {1, 2}, {2, 4}, {4, 8}, {8, 16}}
+	laterLaps = []lap{{16, 32}, {32, 64}, {64, 128}, {128, wholeTurn}}
+)
 
 // Plan returns the plan of one test.
 func (sys System) Plan(settings Settings) *Plan {
@@ -124,11 +131,7 @@ func (s *scheduler) laterRows() (rows []row) {
 		s.rest.isNeedless = s.hasSearch
 	}
 	table := s.Tables[slices.IndexFunc(s.Tables, s.applies)]
-	for _, part := range laps {
-		for _, turn := range table.InLaps {
-			rows = append(rows, s.rowOf(turn, part))
-		}
-	}
+	rows = s.lapRows(table)
 	for _, turn := range table.Then {
 		if turn.Runs != UnlessFixed || !s.FixedSeeds {
 			rows = append(rows, s.rowOf(turn, lap{0, wholeTurn}))
@@ -138,14 +141,56 @@ func (s *scheduler) laterRows() (rows []row) {
 		if turn.Of != Seeds && !turn.Of.IsEndless && !turn.IsLate {
 			s.plan.finitePercent += turn.Percent
 		}
+		if turn.Of == table.Lead {
+			s.plan.leadPercent += turn.Percent
+		}
 	}
 	return rows
 }
 
+// lapRows returns the rows of the turns that are divided into laps. In the early laps, only the seeds take turns with the
+// leading search. That search then completes its first round, and the other searches catch up.
+func (s *scheduler) lapRows(table Table) (rows []row) {
+	isEarly := func(turn Turn) bool { return turn.Of == Seeds || turn.Of == table.Lead }
+	for _, part := range earlyLaps {
+		for _, turn := range table.InLaps {
+			if isEarly(turn) {
+				rows = append(rows, s.rowOf(turn, part))
+			}
+		}
+	}
+	if table.Lead != nil && !s.FixedSeeds {
+		s.plan.lead = s.strategyOf(table.Lead)
+		rows = append(rows, s.firstRoundOf(s.plan.lead))
+	}
+	for i, part := range laterLaps {
+		for _, turn := range table.InLaps {
+			if i == 0 && !isEarly(turn) {
+				rows = append(rows, s.rowOf(turn, lap{0, part.to}))
+			} else {
+				rows = append(rows, s.rowOf(turn, part))
+			}
+		}
+	}
+	return rows
+}
+
+// firstRoundOf returns the row that completes the first round of the leading search. An estimate of the rest needs one run.
+func (s *scheduler) firstRoundOf(lead Strategy) row {
+	r := row{strategy: lead, borrows: true, lastRound: FirstRound, least: 1}
+	if s.For > 0 {
+		r.asked, r.until = unlimited, s.For
+	}
+	return r
+}
+
 // adoptBudget takes the budget that the system asks for, unless the user has chosen a size. Only that budget then ends
-// the seeds, as if FAULTLINE_BUDGET were set.
+// the seeds, as if FAULTLINE_BUDGET were set. Such a system has long runs, so no number of them is due beyond the budget.
 func (s *scheduler) adoptBudget() {
-	if s.first.budget == 0 || s.Settings.Budget != 0 || s.FixedSeeds {
+	if s.first.budget == 0 {
+		return
+	}
+	if s.leastSeeds = 1; s.Settings.Budget != 0 || s.FixedSeeds {
 		return
 	}
 	s.budget, s.plan.budget = s.first.budget, s.first.budget

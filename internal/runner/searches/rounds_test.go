@@ -12,6 +12,7 @@ import (
 )
 
 // letters has a run for each letter. A capital letter is in the first round, and a digit in its opening.
+// A tilde repeats an earlier run.
 type letters struct {
 	left string
 	made *strings.Builder
@@ -28,6 +29,8 @@ func (l *letters) Waiting() int { return len(l.left) }
 
 func (l *letters) Ahead(n int) *search.Run {
 	switch {
+	case l.left[n] == '~':
+		return &search.Run{Kind: search.Systematic, Round: search.Repetition}
 	case l.left[n] >= 'a':
 		return &search.Run{Kind: search.Systematic, Round: search.LaterRound}
 	case l.left[n] >= 'A':
@@ -62,6 +65,7 @@ func withLetters(sys search.System, made *strings.Builder, runs map[*search.Sear
 	}
 	for i, table := range sys.Tables {
 		sys.Tables[i].When = fakes[table.When]
+		sys.Tables[i].Lead = fakes[table.Lead]
 		for _, turns := range [][]search.Turn{table.InLaps, table.Then} {
 			for k := range turns {
 				turns[k].Of = fakes[turns[k].Of]
@@ -120,9 +124,9 @@ func TestAdvisedBudgetsAreEnough(t *testing.T) {
 
 func TestRoundsLeaveAShareToFailovers(t *testing.T) {
 	many := func(letter string) string { return strings.Repeat(letter, 200) }
-	for ofFailovers, want := range map[string][2]int{"": {90, 0}, many("f"): {70, 20}} {
+	for ofFailovers, want := range map[string][2]int{"": {90, 0}, many("~"): {70, 20}} {
 		made, _ := searchInRounds(100*time.Second, many("T"), "", ofFailovers)
-		if got := [2]int{strings.Count(made, "T"), strings.Count(made, "f")}; got != want {
+		if got := [2]int{strings.Count(made, "T"), strings.Count(made, "~")}; got != want {
 			t.Errorf("the trials and the failovers get %v runs, want %v", got, want)
 		}
 	}

@@ -23,15 +23,16 @@ var OfRun = search.List{sites.Search, failovers.Search}
 func ForRun() search.System {
 	cluster := search.Table{
 		When: failovers.Search,
+		Lead: failovers.Search,
 		InLaps: []search.Turn{
-			{Of: search.Seeds, Percent: 33, Runs: search.AsManyAsSeeds},
-			{Of: failovers.Search, Percent: 33, Runs: search.AsManyAsSeeds},
-			{Of: sites.Search, Percent: 33, Runs: search.AtLeastSeeds},
+			{Of: search.Seeds, Percent: 34, Runs: search.AsManyAsSeeds},
+			{Of: failovers.Search, Percent: 55, Runs: search.AsManyAsSeeds},
+			{Of: sites.Search, Percent: 10, Runs: search.AtLeastSeeds},
 		},
 		Then: []search.Turn{
 			{Of: search.Seeds, Percent: 1},
 			{Of: failovers.Search, Runs: search.AsManyAsSeeds},
-			{Of: failovers.Search, Through: search.FirstRound, Runs: search.UnlessFixed},
+			{Of: failovers.Search, Through: search.LaterRound, Runs: search.UnlessFixed},
 			{Of: sites.Search, Runs: search.AtLeastSeeds, IsLate: true},
 		},
 	}
@@ -42,7 +43,7 @@ func ForRun() search.System {
 			// The setup may give only some seeds call sites, or a cluster.
 			{Of: sites.Search, Percent: 50, Runs: search.AtLeastSeeds, IsLate: true},
 			{Of: failovers.Search, Percent: 33, Runs: search.AsManyAsSeeds},
-			{Of: failovers.Search, Through: search.FirstRound, Runs: search.UnlessFixed},
+			{Of: failovers.Search, Through: search.LaterRound, Runs: search.UnlessFixed},
 		},
 	}
 	return search.System{Budget: runBudget, Searches: OfRun, Tables: []search.Table{cluster, other}}
@@ -55,7 +56,7 @@ func ForExpectFailure() search.System {
 			{Of: search.Seeds},
 			{Of: sites.Search, Percent: 50, Runs: search.AtLeastSeeds},
 			{Of: failovers.Search, Percent: 50, Runs: search.AsManyAsSeeds},
-			{Of: failovers.Search, Through: search.FirstRound},
+			{Of: failovers.Search, Through: search.LaterRound},
 		},
 	}
 	return search.System{Budget: runBudget, Searches: OfRun, Tables: []search.Table{table}}
@@ -88,7 +89,7 @@ func ForScenario(trials *search.Search) search.System {
 
 				{Of: failovers.Search, Percent: failoversPercent, Runs: search.AsManyAsSeeds},
 				{Of: search.Seeds, Percent: 10},
-				{Of: failovers.Search, Through: search.FirstRound, Runs: search.UnlessFixed},
+				{Of: failovers.Search, Through: search.LaterRound, Runs: search.UnlessFixed},
 				{Of: sites.InRounds, Percent: 90, Runs: search.AtLeastSeeds, IsLate: true},
 			},
 		}

@@ -79,22 +79,38 @@ func TestAnySeedCanShowCallSites(t *testing.T) {
 	}
 }
 
-// TestRunsOfAClusterTakeTurns: each search gets its first runs early, and a third of the budget in the end.
-func TestRunsOfAClusterTakeTurns(t *testing.T) {
+// searchCluster returns the order of a cluster's runs, which take a second each. A seed is a dot.
+func searchCluster(budget time.Duration, ofFailovers string) string {
 	var made strings.Builder
 	p := withLetters(ForRun(), &made, map[*search.Search]string{
-		failovers.Search: strings.Repeat("F", 99),
+		failovers.Search: ofFailovers,
 		sites.Search:     strings.Repeat("S", 99),
-	}).Plan(search.Settings{Budget: 100 * time.Second, Seed: numbered, Seeds: env.MaxSeeds, Enumerates: true})
+	}).Plan(search.Settings{Budget: budget, Seed: numbered, Seeds: env.MaxSeeds, Enumerates: true})
 	for r := p.Next(); r != nil; r = p.Next() {
 		if r.Kind == search.Random {
 			made.WriteByte('.')
 		}
 		p.Learn(&search.Outcome{Work: time.Second})
 	}
-	got := made.String()
-	if !strings.HasPrefix(got, ".FS.FS..FFSS....FFFFSSSS") || strings.Count(got, "F") != 33 || strings.Count(got, "S") != 33 || len(got) != 100 {
-		t.Errorf("the runs are %s", got)
+	return made.String()
+}
+
+// TestRunsOfAClusterTakeTurns: each search gets its first runs early, and its share of the budget in the end.
+func TestRunsOfAClusterTakeTurns(t *testing.T) {
+	got := searchCluster(100*time.Second, "FFF"+strings.Repeat("f", 99))
+	for letters, share := range map[string]int{".": 35, "Ff": 55, "S": 10} {
+		isOwn := func(r rune) bool { return strings.ContainsRune(letters, r) }
+		runs := len(got) - len(strings.Join(strings.FieldsFunc(got, isOwn), ""))
+		if runs < share-1 || runs > share+1 || strings.IndexFunc(got, isOwn) > 15 {
+			t.Errorf("the runs are %s; want about %d of %q, and one of them early", got, share, letters)
+		}
+	}
+}
+
+func TestFirstRoundOfAClusterBorrowsFromTheOtherSearches(t *testing.T) {
+	got := searchCluster(100*time.Second, strings.Repeat("F", 70)+strings.Repeat("f", 99))
+	if strings.Count(got, "F") != 70 || len(got) != 100 {
+		t.Errorf("the runs are %s; want 100, with all 70 of the first round", got)
 	}
 }
 

@@ -2,7 +2,10 @@
 package system
 
 import (
+	"time"
+
 	"github.com/hmdsefi/faultline/internal/finding"
+	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/accept"
 	"github.com/hmdsefi/faultline/internal/runner/driver"
 	"github.com/hmdsefi/faultline/internal/runner/env"
@@ -20,6 +23,7 @@ type Kind struct {
 	HasOverview bool
 
 	accepted *accept.Ledger
+	watchdog *driver.Watchdog        // may be nil
 	told     []finding.WorkloadCause // by the reports so far
 }
 
@@ -42,11 +46,23 @@ func (k *Kind) Prepare(s *driver.Sweep) (_ driver.Policy, err error) {
 }
 
 // Plan implements [driver.Kind].
-func (*Kind) Plan(settings search.Settings) *driver.Search {
-	if settings.SeedsFirst {
+func (k *Kind) Plan(settings search.Settings) *driver.Search {
+	if settings.SeedsFirst { // such a test fails unless a run does, so no real time may end its search
 		return &driver.Search{Plan: searches.ForExpectFailure().Plan(settings)}
 	}
-	return &driver.Search{Plan: searches.ForRun().Plan(settings)}
+	return k.Watched(searches.ForRun().Plan(settings))
+}
+
+// A search may use this many times its budget of CPU time. The work of a system is close to its CPU time.
+const watchdogFactor, leastWatchdog = 3, 3 * time.Second
+
+// Watched adds the limit on CPU time to a plan.
+func (k *Kind) Watched(plan *search.Plan) *driver.Search {
+	limit := func() time.Duration { return watchdogFactor * plan.Budget() }
+	k.watchdog = driver.NewWatchdog(limit, protocol.SweepsAccept())
+	k.watchdog.FreeTime = leastWatchdog
+	k.watchdog.FreeRuns = 1 // the first run also starts the services
+	return &driver.Search{Plan: plan, Watchdog: k.watchdog}
 }
 
 // Near implements [driver.Kind].

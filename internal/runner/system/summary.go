@@ -17,13 +17,44 @@ import (
 // Summarize implements [driver.Kind].
 func (k *Kind) Summarize(end driver.Ending) {
 	k.Sweep.T.Helper()
-	switch left := end.Claim.All; {
+	untried := k.Cutoff()
+	switch {
 	case k.HasOverview && end.IsStopped:
-		k.Sweep.Summary.Finish = "the search stopped at a failure"
-	case end.Enumerates && left.Runs > 0:
-		k.Sweep.Summary.Finish = k.HowToFinish(end, left, "the search")
+		untried = []string{"the search stopped at a failure"}
+	case !end.Enumerates:
+	case end.Claim.Lead != nil:
+		untried = append(untried, k.progressOfLead(end))
+	case end.Claim.All.Runs > 0:
+		untried = append(untried, k.HowToFinish(end, end.Claim.All, "the search"))
 	}
+	k.Sweep.Summary.Finish = strings.Join(untried, "; ")
 	k.Publish(end)
+}
+
+// progressOfLead says how far the leading search has come, and how to make its next runs.
+func (k *Kind) progressOfLead(end driver.Ending) string {
+	switch lead := end.Claim.Lead; {
+	case lead.FirstRound.Runs > 0 && (k.Sweep.Test.SelectsSubtests() || lead.FirstRound.IsUnknown()):
+		return "the first round is not complete"
+	case lead.FirstRound.Runs > 0:
+		return "the first round is not complete; " + k.HowToFinish(end, lead.FirstRound, "it")
+	case k.Sweep.Test.SelectsSubtests(): // no budget makes the runs that go test leaves out
+		return "the first round is complete"
+	case lead.All.Runs > 0:
+		return "the first round is complete; " + k.HowToFinish(end, lead.All, "the "+lead.Name)
+	case end.Claim.All.Runs > 0:
+		return fmt.Sprintf("the %s are complete; %sSITES=all finishes the call sites", lead.Name, env.Prefix)
+	}
+	return "all rounds are complete"
+}
+
+// Cutoff returns a sentence if the limit on CPU time has ended the search, and nothing otherwise.
+func (k *Kind) Cutoff() []string {
+	if !k.watchdog.HasCut() {
+		return nil
+	}
+	return []string{fmt.Sprintf("the search was cut short, because its runs took more than %d times their budget in CPU time; "+
+		"a larger %sBUDGET lets it go on", watchdogFactor, env.Prefix)}
 }
 
 // HowToFinish says how to make the runs that an enumeration has left. goal names the enumeration.

@@ -96,6 +96,9 @@ func (e *execution) watchCalls() {
 
 // arm plans the faults and the deadlines.
 func (e *execution) arm() {
+	if e.IsBusy != nil && e.Checks.HoldAtAnyLength() && !e.recipe.Options.FailOnLeaks {
+		e.Plan.EndWithVerdict()
+	}
 	if err := e.Plan.Arm(); err != nil {
 		e.Sim.Misuse(err)
 		return

@@ -46,12 +46,8 @@ type Kind struct {
 	system.Kind
 	Engine Engine
 
-	trials   *search.Search
-	watchdog *driver.Watchdog
+	trials *search.Search
 }
-
-// The search may use this many times its budget of CPU time. The work of a scenario is close to its CPU time.
-const watchdogFactor, leastWatchdog = 3, 3 * time.Second
 
 // nodeNames renames the client in reports. Files keep its stored name.
 var nodeNames = run.NodeNames{"customer": "client"}
@@ -86,10 +82,8 @@ func (k *Kind) forReports(x *run.Result) *run.Result {
 
 // Plan implements [driver.Kind].
 func (k *Kind) Plan(settings search.Settings) *driver.Search {
-	plan := searches.ForScenario(k.trials).Plan(settings)
-	k.watchdog = driver.NewWatchdog(max(watchdogFactor*plan.Budget(), leastWatchdog), protocol.SweepsAccept())
-	k.watchdog.FreeRuns = 1 // the first run also starts the services
-	s := &driver.Search{Plan: plan, Watchdog: k.watchdog, KnownFailures: k.Engine.FailedReferences}
+	s := k.Watched(searches.ForScenario(k.trials).Plan(settings))
+	s.KnownFailures = k.Engine.FailedReferences
 	if !protocol.SweepsReport() { // faultline test shows its own progress
 		s.Progress = driver.Progress{Unit: "runs", Every: 20 * time.Second}
 	}
@@ -108,10 +102,7 @@ func (k *Kind) Summarize(end driver.Ending) {
 		untried = append(untried, fmt.Sprintf("no race and no call site was tried, because the test has only %s; give it at least %d, "+
 			"and set %sBUDGET for a short search", human.Plural(s.Options.Seeds, "seed"), search.LeastSeeds, env.Prefix))
 	}
-	if k.watchdog.HasCut() {
-		untried = append(untried, fmt.Sprintf("the search was cut short, because its runs took over %d times their budget in CPU time; "+
-			"a larger %sBUDGET lets it go on", watchdogFactor, env.Prefix))
-	}
+	untried = append(untried, k.Cutoff()...)
 	if hasAccount {
 		untried = append(untried, k.warnOfSetup(k.Engine.Warnings(trials.Runs > 0))...)
 	}

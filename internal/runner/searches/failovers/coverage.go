@@ -25,6 +25,8 @@ type coverage struct {
 
 	servers       []string
 	probes        int    // that have fired
+	probedSeeds   int    // that have such a probe
+	isNewSeed     bool   // the latest seed has none yet
 	stalledProbes int    // those in which the others have not replaced the victim
 	irreplaceable string // the victim of the latest of those
 }
@@ -38,6 +40,7 @@ func (c *coverage) count(failed bool) {
 // addBase counts a run without faults. o is nil if the run has not ended.
 func (c *coverage) addBase(o *Observation, failed bool) {
 	c.count(failed)
+	c.isNewSeed = true
 	if o != nil && len(o.Takedowns) > 0 {
 		c.servers, c.mayStall = serversOf(o.Takedowns), o.Cluster != nil && o.Cluster.MayStall
 		c.isLimited = !slices.ContainsFunc(o.Takedowns, func(t Takedown) bool { return t.For.Max == 0 })
@@ -73,6 +76,9 @@ func (c *coverage) add(one Case, o *Observation, failed bool) {
 }
 
 func (c *coverage) addProbe(probe Case, o *Observation) {
+	if c.isNewSeed {
+		c.probedSeeds, c.isNewSeed = c.probedSeeds+1, false
+	}
 	if c.probes++; o.IsStalled {
 		c.stalledProbes++
 		c.irreplaceable = probe.Victim
@@ -144,7 +150,7 @@ func (c *coverage) hasEndedEarly() bool {
 
 // lacksTakeover reports whether every seed has had a server which the others have not replaced.
 func (c *coverage) lacksTakeover() bool {
-	return c.stalledProbes > 0 && c.stalledProbes >= c.probes/len(c.servers)
+	return c.stalledProbes > 0 && c.stalledProbes >= c.probedSeeds
 }
 
 // isMeantToBeAlone reports whether that server is a part that nothing is meant to replace, such as the only frontend of a service.

@@ -22,7 +22,7 @@ func TestWarningsOfFailoversSayWhatToRaise(t *testing.T) {
 
 func TestNoWarningIfNoTakeoverIsExpected(t *testing.T) {
 	for mayStall, want := range map[bool]int{false: 1, true: 0} {
-		c := coverage{servers: []string{"n1", "n2"}, probes: 2, stalledProbes: 1, made: 3, irreplaceable: "n1", mayStall: mayStall}
+		c := coverage{servers: []string{"n1", "n2"}, probes: 2, probedSeeds: 1, stalledProbes: 1, made: 3, irreplaceable: "n1", mayStall: mayStall}
 		if got := c.account().Warnings; len(got) != want {
 			t.Errorf("if the test may stall (%v), the warnings are %q; want %d", mayStall, got, want)
 		}

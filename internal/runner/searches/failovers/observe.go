@@ -14,10 +14,12 @@ import (
 // Observation is what the search learns from one of its runs. Workers send it as JSON.
 type Observation struct {
 	// These fields are for a run without faults.
-	Cluster     *run.Cluster    `json:",omitempty"`
-	Takedowns   []Takedown      `json:",omitempty"`
-	HasPrograms bool            `json:",omitempty"`
-	Moments     []OperationTime `json:",omitempty"` // one successful operation for each function; empty without a history
+	Cluster     *run.Cluster `json:",omitempty"`
+	Takedowns   []Takedown   `json:",omitempty"`
+	HasPrograms bool         `json:",omitempty"`
+	// MayCrashAtStart says that a fault may strike a server in its first start.
+	MayCrashAtStart bool            `json:",omitempty"`
+	Moments         []OperationTime `json:",omitempty"` // one successful operation for each function; empty without a history
 
 	// These fields are for a run with faults.
 	Fired bool // all of its faults have happened
@@ -42,12 +44,16 @@ func (r *Run) Observe(x *run.Result) any {
 			Takedowns:   takedownsIn(cluster.Allowed, ways),
 			HasPrograms: x.System.HasPrograms,
 			Moments:     moments(h, cluster),
+
+			// The call sites of a scenario's first round have those crashes.
+			MayCrashAtStart: (x.System.HasColdStarts || cluster.Ready == 0) && !cluster.HasListedOperations,
 		}
 	}
 	o := &Observation{Fired: true}
 	for n, outage := range r.Outages {
 		o.Fired = o.Fired && slices.ContainsFunc(faults, func(f fault.Fault) bool {
-			return f.ID == outage.faultID(n) && (f.Outcome == fault.Fired || f.Outcome == fault.Inert)
+			isOwn := f.ID == outage.faultID(n) || outage.isInFirstStart() && run.IsOfStartUp(f)
+			return isOwn && (f.Outcome == fault.Fired || f.Outcome == fault.Inert)
 		})
 	}
 	if first := r.Outages[0]; o.Fired && first.Trigger == "" {

@@ -34,10 +34,12 @@ type Run struct {
 type Outage struct {
 	Takedown string        // the name of a [Takedown], which has the whole faults
 	Victim   int           // the position among [serversOf]
-	At       time.Duration // in whole microseconds
+	At       time.Duration // in whole microseconds; 0 stands for the victim's first start, from an empty disk
 	For      time.Duration // in whole milliseconds
 	Trigger  Trigger       // what the fault waits for from At on
 }
+
+func (s Outage) isInFirstStart() bool { return s.At == 0 }
 
 // faultID returns the ID of the first fault of the outage, which has position n in its run.
 func (s Outage) faultID(n int) string { return fmt.Sprintf("failover/%s#%d", s.Takedown, n+1) }
@@ -123,6 +125,7 @@ func (r *Run) Conditions() run.Conditions {
 		return c
 	}
 	first := r.Outages[0]
+	c.IsCold = first.isInFirstStart()
 	c.Branches = []kernel.Branch{{At: kernel.Time(max(first.At-time.Microsecond, 1)), Seed: r.Order}}
 	if r.AimsAtHeal {
 		c.StallsFrom = kernel.Time(first.At + first.For)
@@ -135,8 +138,18 @@ func (*Run) Aim() run.Aim { return run.Aim{Complexity: 1} }
 
 // Arm implements [run.Experiment].
 func (r *Run) Arm(stage run.Stage) (armed run.Armed, err error) {
-	if stage.Phase == run.WorkPhase {
-		armed.Faults, err = r.faults(takedownsIn(stage.Cluster().Allowed, ways))
+	cluster, phase := stage.Cluster(), run.WorkPhase
+	if hasStartUp := stage.Phase == run.StartUpPhase || cluster.Ready > 0; hasStartUp && r.Conditions().IsCold {
+		phase = run.StartUpPhase
+	}
+	if stage.Phase != phase {
+		return armed, nil
+	}
+	armed.Faults, err = r.faults(takedownsIn(cluster.Allowed, ways))
+	if phase == run.StartUpPhase {
+		for i, f := range armed.Faults {
+			armed.Faults[i] = run.InStartUp(f)
+		}
 	}
 	return armed, err
 }

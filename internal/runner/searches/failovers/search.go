@@ -31,6 +31,8 @@ const (
 	// casesPerProbe is how many cases a batch has for each run that has prepared it. More cases would waste less on
 	// probes, and fewer would try more seeds.
 	casesPerProbe = 8
+	// casesPerReordering is how many cases come between two runs of [Table.Reorderings].
+	casesPerReordering = 2
 	// ordersPerBatch keeps batches that run by themselves from drawing the same timeouts and latencies.
 	ordersPerBatch = 1000
 	// mostUselessSeeds ends the search if that many seeds in a row fail without faults, or have no cluster.
@@ -39,31 +41,33 @@ const (
 
 // strategy proposes the runs of one test, batch by batch.
 //
-// A batch has a run without faults, then one probe for each server, and then the next cases of the table. Each batch has
-// its own seed, so other servers lead, and a setup draws other settings. The first pass through the table is the
-// search's first round.
+// A batch has a run without faults, then its probes, and then the next cases of the table. Each batch has its own seed,
+// so other servers lead, and a setup draws other settings. The first batch has the whole first round.
 type strategy struct {
 	seeds    func(i int) artifact.Run
 	only     *int // the number of the only batch to make; nil for all
 	coverage coverage
+	costs    costs
 
 	seed        int    // the index of the batch's seed
 	useless     int    // how many seeds in a row were of no use
-	table       *Table // nil until the batch's run without faults has passed
+	table       *Table // of the batch, or of the batch before it while needsBase is true; may then be nil
+	needsBase   bool   // the run without faults comes next
 	isProbing   bool
 	hasPrograms bool
 	queue       []Case
 	order       uint64 // of the next run
 
-	round  search.Round
-	queued []Situation // in this pass through the table
+	round  search.Round       // of the batch's probes; the cases of the first batch have their own
+	queued map[Situation]bool // in this pass through the table
 }
 
 func newStrategy(settings search.Settings, first int) search.Foreseeing {
 	if settings.OnlySites() {
 		return nil
 	}
-	s := &strategy{seeds: settings.Seed, only: settings.Batch, seed: first, round: search.FirstRound}
+	s := &strategy{seeds: settings.Seed, only: settings.Batch, seed: first, needsBase: true}
+	s.round, s.queued = search.FirstRound, map[Situation]bool{}
 	if s.only != nil {
 		s.seed, s.order = *s.only, uint64(*s.only)*ordersPerBatch
 	}
@@ -74,53 +78,77 @@ func (s *strategy) Next(time.Duration) *search.Run {
 	if s.useless == mostUselessSeeds {
 		return nil
 	}
-	if s.table != nil && len(s.queue) == 0 && s.isProbing {
+	if !s.needsBase && len(s.queue) == 0 && s.isProbing {
 		s.queueCases()
 	}
-	if s.table != nil && len(s.queue) == 0 {
+	if !s.needsBase && len(s.queue) == 0 {
 		if s.only != nil {
 			return nil
 		}
-		s.seed, s.table = s.seed+1, nil
+		s.seed, s.needsBase, s.round = s.seed+1, true, max(s.round, search.LaterRound)
 	}
-	if s.table == nil {
-		return s.runOf(Run{})
+	if s.needsBase {
+		return s.runOf(Run{}, s.round)
 	}
 	return s.Ahead(0)
 }
 
-// queueCases follows the probes of a batch. With ordinary programs, every second run tries another order of goroutines.
+// queueCases follows the probes of a batch.
 func (s *strategy) queueCases() {
 	cases := s.nextCases()
-	var repeats []Case
+	for _, c := range cases {
+		s.queued[c.Situation] = true
+	}
+	s.queue, s.isProbing = s.withReorderings(cases), false
+}
+
+// withReorderings adds runs that try other orders of goroutines, if the system has ordinary programs.
+func (s *strategy) withReorderings(cases []Case) (all []Case) {
 	reorderings := s.table.Reorderings()
 	for i, c := range cases {
-		s.queued = append(s.queued, c.Situation)
-		if s.hasPrograms && len(reorderings) > 0 {
-			repeats = append(repeats, reorderings[i%len(reorderings)])
+		all = append(all, c)
+		if s.hasPrograms && len(reorderings) > 0 && s.roundOf(c) != search.FirstRound && i%casesPerReordering == 0 {
+			all = append(all, reorderings[i/casesPerReordering%len(reorderings)])
 		}
 	}
-	s.queue, s.isProbing = Interleave(cases, repeats), false
+	return all
+}
+
+// unqueued returns those of some cases that this pass through the table has yet to queue.
+func (s *strategy) unqueued(all []Case) []Case {
+	return slices.DeleteFunc(slices.Clone(all), func(c Case) bool { return s.queued[c.Situation] })
 }
 
 // nextCases returns the part of the table that belongs to the current batch.
 func (s *strategy) nextCases() []Case {
-	all, size := s.table.Cases(), casesPerProbe*(1+len(s.table.Probes()))
+	all, size := s.table.Cases(), s.batchSize()
 	s.coverage.list(all)
-	cases := slices.DeleteFunc(slices.Clone(all), func(c Case) bool { return slices.Contains(s.queued, c.Situation) })
+	cases := s.unqueued(all)
 	switch {
 	case len(cases) == 0:
-		cases, s.queued, s.round = all, nil, search.LaterRound
+		cases, s.round = all, search.Repetition
+		clear(s.queued)
 	case s.only != nil: // other processes make the batches before it
 		first := int(int64(*s.only) * int64(size) % int64(len(all)))
 		cases = slices.Concat(all[first:], all[:first])
+	case s.round == search.FirstRound:
+		size = max(size, slices.IndexFunc(cases, func(c Case) bool { return !c.IsFirst }))
 	}
 	return cases[:min(len(cases), size)]
 }
 
-func (s *strategy) runOf(r Run) *search.Run {
+func (s *strategy) batchSize() int { return casesPerProbe * (1 + len(s.table.Probes())) }
+
+func (s *strategy) roundOf(c Case) search.Round {
+	if c.IsProbe || c.IsFirst {
+		return s.round
+	}
+	return max(s.round, search.LaterRound)
+}
+
+func (s *strategy) runOf(r Run, round search.Round) *search.Run {
 	proposed := search.RunOf(s.seeds(s.seed).Seed, &r)
-	proposed.Round = s.round
+	proposed.Round = round
 	return proposed
 }
 
@@ -129,25 +157,29 @@ func (s *strategy) Waiting() int { return len(s.queue) }
 func (s *strategy) Ahead(n int) *search.Run {
 	r := s.queue[n].Run
 	r.Order = s.order + uint64(n)
-	return s.runOf(r)
+	return s.runOf(r, s.roundOf(s.queue[n]))
 }
 
 func (s *strategy) Learn(o *search.Outcome) {
 	s.order++
 	seen := search.Observed[Observation](o)
-	if s.table == nil {
-		s.learnBase(seen, o.Failed)
+	if s.needsBase || s.isProbing {
+		s.costs.preparing += o.Work
+	}
+	if s.needsBase {
+		s.learnBase(seen, o)
 		return
 	}
 	c := s.queue[0]
 	s.queue = s.queue[1:]
 	s.coverage.add(c, seen, o.Failed)
+	s.costs.add(s.table, c, o.Work)
 	switch {
 	case seen == nil: // the run has hung
 	case s.isProbing:
 		s.table.LearnProbe(c, seen)
 	case c.Situation.Moment == AtSync && !seen.Fired && !o.Failed:
-		// This server may keep nothing on a disk. The next batch tries again.
+		// This server may keep nothing on a disk. The next pass tries again.
 		s.queue = slices.DeleteFunc(s.queue, func(later Case) bool {
 			return later.Victim == c.Victim && later.Situation.Moment == AtSync
 		})
@@ -155,18 +187,38 @@ func (s *strategy) Learn(o *search.Outcome) {
 }
 
 // learnBase takes a run without faults. If it has failed, the batch begins again with the next seed.
-func (s *strategy) learnBase(seen *Observation, hasFailed bool) {
-	s.coverage.addBase(seen, hasFailed)
-	if hasFailed || seen == nil || len(seen.Takedowns) == 0 {
+func (s *strategy) learnBase(seen *Observation, o *search.Outcome) {
+	s.coverage.addBase(seen, o.Failed)
+	if o.Failed || seen == nil || len(seen.Takedowns) == 0 {
 		s.seed, s.useless = s.seed+1, s.useless+1
 		return
 	}
-	s.table, s.isProbing, s.useless = NewTable(seen), true, 0
+	s.table, s.needsBase, s.isProbing, s.useless = NewTable(seen), false, true, 0
 	s.queue, s.hasPrograms = s.table.Probes(), seen.HasPrograms
+	s.costs.batches++
+	s.costs.add(s.table, Case{}, o.Work)
 }
 
 func (s *strategy) Claim(c *search.Claim) {
 	if s.coverage.made > 0 {
 		c.Accounts = append(c.Accounts, s.coverage.account())
+	}
+	if c.Lead != nil && s.round != search.Repetition {
+		s.leave(&c.Lead.Rounds)
+	}
+}
+
+// leave notes the runs that are left until each case of the table has been tried.
+func (s *strategy) leave(left *search.Rounds) {
+	if s.table == nil { // no run without faults has passed
+		left.Leave(true, 0)
+		return
+	}
+	later := s.unqueued(s.table.Cases())
+	for _, c := range slices.Concat(s.queue, s.withReorderings(later)) {
+		left.Leave(s.roundOf(c) == search.FirstRound, s.costs.of(s.table, c))
+	}
+	for range len(later) / s.batchSize() {
+		left.Leave(false, s.costs.preparing/time.Duration(s.costs.batches))
 	}
 }

@@ -21,6 +21,7 @@ const (
 	AfterResponse Moment = "right after a response"
 	AtMessage     Moment = "at a message"
 	AtSync        Moment = "at a sync"
+	InFirstStart  Moment = "in its first start"
 )
 
 // Length says how long the first fault lasts.
@@ -33,6 +34,7 @@ const (
 	UntilMovedOn  Length = "until the others have moved on"
 	Doubling      Length = "for lengths that double" // no client shows a takeover
 	ForMinutes    Length = "for minutes"
+	UntilRestart  Length = "until a quick restart"
 )
 
 // FollowUp says what follows the first fault.
@@ -53,4 +55,5 @@ type Case struct {
 	Victim    string
 	Run       Run
 	IsProbe   bool // its situation has no rank yet
+	IsFirst   bool // it belongs to the first round
 }

@@ -18,12 +18,15 @@ type Table struct {
 	// takeovers has the takeover that its probe has shown, for each of the servers. It is 0 if there was none.
 	takeovers []time.Duration
 	isStalled []bool // the others have not replaced that server
+	// mayCrashAtStart is [Observation.MayCrashAtStart].
+	mayCrashAtStart bool
 }
 
 // NewTable returns the table for the seed of a run without faults.
 func NewTable(base *Observation) *Table {
 	t := &Table{cluster: *base.Cluster, takedowns: base.Takedowns, servers: serversOf(base.Takedowns), moments: base.Moments}
 	t.takeovers, t.isStalled = make([]time.Duration, len(t.servers)), make([]bool, len(t.servers))
+	t.mayCrashAtStart = base.MayCrashAtStart
 	if len(t.moments) == 0 {
 		at := t.cluster.Ready + t.phase()/4
 		t.moments = []OperationTime{{IdleAt: at, Call: at, Return: at}}
@@ -33,17 +36,45 @@ func NewTable(base *Observation) *Table {
 
 func (t *Table) phase() time.Duration { return t.cluster.Quiet - t.cluster.Ready }
 
-// Probes returns one case for each server, which keeps that server away for as long as it may. The probes show the lengths
-// for the other cases.
+// Probes returns the cases that keep one server away for as long as they may. They show the lengths for the other cases.
 func (t *Table) Probes() (cases []Case) {
-	for victim := range t.servers {
-		if allowed := silentFirst(t.takedownsOf(victim)); allowed[0].isPlain() {
-			probe := t.untilQuiet(allowed[0])
-			probe.IsProbe = true
-			cases = append(cases, probe)
+	for _, kind := range t.kinds() {
+		for _, victim := range probedOf(kind) {
+			if allowed := silentFirst(t.takedownsOf(victim)); allowed[0].isPlain() {
+				probe := t.untilQuiet(allowed[0])
+				probe.IsProbe = true
+				cases = append(cases, probe)
+			}
 		}
 	}
 	return cases
+}
+
+// kinds returns the positions of the servers, divided and sorted as in [run.Cluster.Kinds].
+func (t *Table) kinds() (kinds [][]int) {
+	left := slices.Clone(t.servers)
+	for _, names := range append(slices.Clone(t.cluster.Kinds), t.servers) {
+		var kind []int
+		for _, name := range names {
+			if i := slices.Index(left, name); i >= 0 {
+				kind, left[i] = append(kind, i), ""
+			}
+		}
+		if len(kind) > 0 {
+			kinds = append(kinds, kind)
+		}
+	}
+	return kinds
+}
+
+// probedOf returns the servers of one kind that get a probe. The leader is among the busiest, and the last server stands
+// for the rest. So a large cluster needs no more probes than a small cluster.
+func probedOf(kind []int) []int {
+	const busiest = 2
+	if len(kind) <= busiest+1 {
+		return kind
+	}
+	return append(slices.Clone(kind[:busiest]), kind[len(kind)-1])
 }
 
 // untilQuiet returns the longest case of a takedown.
@@ -60,11 +91,23 @@ func (t *Table) situation(d Takedown, moment Moment, length Length, followUp Fol
 
 // LearnProbe takes what a probe has shown.
 func (t *Table) LearnProbe(c Case, o *Observation) {
-	victim := c.Run.Outages[0].Victim
-	t.takeovers[victim], t.isStalled[victim] = o.Takeover, o.IsStalled
-	if o.Takeover > 0 { // the other shards confirm writes meanwhile
-		t.takeovers[victim] = max(o.Takeover, t.cluster.ShardTakeover)
+	takeover := o.Takeover
+	if takeover > 0 { // the other shards confirm writes meanwhile
+		takeover = max(takeover, t.cluster.ShardTakeover)
 	}
+	for _, victim := range t.representedBy(c.Run.Outages[0].Victim) {
+		t.takeovers[victim], t.isStalled[victim] = takeover, o.IsStalled
+	}
+}
+
+// representedBy returns the servers for which the probe of one server holds.
+func (t *Table) representedBy(victim int) []int {
+	for _, kind := range t.kinds() {
+		if probed := probedOf(kind); probed[len(probed)-1] == victim {
+			return kind[len(probed)-1:]
+		}
+	}
+	return []int{victim}
 }
 
 // silentFirst sorts the takedowns that silence their victim first, because a victim that still serves hides the takeover.
@@ -101,27 +144,27 @@ func (t *Table) takedownsOf(victim int) []Takedown {
 	return slices.DeleteFunc(slices.Clone(t.takedowns), func(d Takedown) bool { return d.Victim != t.servers[victim] })
 }
 
-// Cases returns all cases, once the probes have run. A budget may not afford all of them, so each part of a
-// situation changes early: the list goes through the takedowns of the first victim, with other choices each time.
+// Cases returns all cases, once the probes have run. The first round comes first.
+func (t *Table) Cases() []Case { return t.withFirstRound(t.mixedCases()) }
+
+// mixedCases returns the cases in an order in which each part of a situation changes early, because a budget may not
+// afford all of them. The list goes through the takedowns of the first victim, with other choices each time.
 // The first victim gets as many runs as the other victims together. With shards, any server may lead one, so all get as many.
-func (t *Table) Cases() []Case {
+func (t *Table) mixedCases() []Case {
 	var lists [][]Case
 	for rank, victim := range t.victims() {
-		var outages, operations [][]Case
+		var ofTakedowns [][]Case
 		for i, d := range t.takedownsOf(victim) {
-			switch {
-			case !d.IsOperation:
-				outages = append(outages, t.casesOf(d, i))
-			case rank == 0 || !d.hitsAll():
-				operations = append(operations, t.casesOf(d, i))
+			if rank == 0 || !d.hitsAll() {
+				ofTakedowns = append(ofTakedowns, t.casesOf(d, i))
 			}
 		}
-		lists = append(lists, Interleave(Interleave(outages, operations)...))
+		lists = append(lists, spread(ofTakedowns))
 	}
 	if t.hasShards() {
-		return Interleave(lists...)
+		return interleave(lists...)
 	}
-	return Interleave(lists[0], Interleave(lists[1:]...))
+	return interleave(lists[0], interleave(lists[1:]...))
 }
 
 func (t *Table) hasShards() bool { return t.cluster.ShardTakeover > 0 }
@@ -147,7 +190,7 @@ func (t *Table) casesOf(d Takedown, offset int) []Case {
 			}
 		}
 	}
-	return slices.Insert(Interleave(heals, others), min(2, len(heals)), t.untilQuiet(d))
+	return slices.Insert(interleave(heals, others), min(2, len(heals)), t.untilQuiet(d))
 }
 
 // longCases returns the cases whose run grows to fit an outage of minutes.
@@ -264,29 +307,21 @@ func (t *Table) appendCase(cases []Case, d Takedown, situation Situation, operat
 	return append(cases, Case{Situation: situation, Victim: d.Victim, Run: r})
 }
 
-// run returns a run whose quiet phase begins soon after its last fault. A fault with a trigger may begin much later
-// than planned, so the gap is a whole takeover.
+// run returns a run whose quiet phase begins soon after its last fault.
 func (t *Table) run(outages ...Outage) Run {
-	r := Run{Outages: outages}
 	var end time.Duration
 	for _, s := range outages {
 		end = max(end, s.At+s.For)
 	}
-	gap := max(slices.Max(t.takeovers), t.phase()/warmUpDivisor)
-	if phase := (end + gap - t.cluster.Ready).Truncate(time.Millisecond); t.cluster.CanResize && phase < t.phase() {
-		r.Phase = phase
-	}
-	return r
+	return Run{Outages: outages, Phase: t.phaseUntil(end)}
 }
 
-// Interleave merges lists. It takes one element from each list in turn.
-func Interleave[T any](lists ...[]T) (merged []T) {
-	for i := 0; slices.ContainsFunc(lists, func(list []T) bool { return i < len(list) }); i++ {
-		for _, list := range lists {
-			if i < len(list) {
-				merged = append(merged, list[i])
-			}
-		}
+// phaseUntil returns the [Run.Phase] for faults that end at a time. A fault with a trigger may begin much later
+// than planned, so the gap is a whole takeover.
+func (t *Table) phaseUntil(end time.Duration) time.Duration {
+	gap := max(slices.Max(t.takeovers), t.phase()/warmUpDivisor)
+	if phase := (end + gap - t.cluster.Ready).Truncate(time.Millisecond); t.cluster.CanResize && phase < t.phase() {
+		return phase
 	}
-	return merged
+	return 0
 }

@@ -15,7 +15,10 @@ const ms = time.Millisecond
 
 // cluster returns three servers that may be cut off or paused, with a limit on the length of a pause.
 func cluster(longestPause time.Duration) run.Cluster {
-	servers := []string{"n1", "n2", "n3"}
+	return clusterOf([]string{"n1", "n2", "n3"}, longestPause)
+}
+
+func clusterOf(servers []string, longestPause time.Duration) run.Cluster {
 	allow := func(kind fault.Kind, longest time.Duration) fault.Allowance {
 		rule := fault.Rule{Kind: kind, For: fault.Span{Max: time.Second}}
 		return fault.Allowance{Rule: rule, Servers: servers, Victims: servers, PicksOne: true, For: fault.Span{Max: longest}}

@@ -26,6 +26,7 @@ var ways = []way{
 	{name: "kill-several", kind: fault.Kill, isOnlyLong: true, hits: severalServers},
 
 	{name: "kill-all", kind: fault.Kill, isOperation: true, hits: allServers},
+	{name: "outage", kind: fault.Outage, isOperation: true, hits: allServers},
 	{name: "upgrade", kind: fault.Upgrade, isOperation: true, hits: eachServerInTurn, eachProfile: true},
 	{name: "new-address", kind: fault.NewAddress, isOperation: true},
 	{name: "wipe", kind: fault.WipeDisk, isOperation: true},
@@ -66,6 +67,7 @@ type Takedown struct {
 	// Name says what happens, such as "cut", "kill" or "pause-stop-clock". It is unique for one victim.
 	Name   string
 	Victim string
+	Way    string // the name of its row, which has no profile and no length
 	// Faults begin together, and the first takes the victim away. They lack only their IDs and their start. The For of
 	// each is the longest that it may last.
 	Faults []fault.Fault
@@ -82,7 +84,12 @@ func (t Takedown) kind() fault.Kind { return t.Faults[0].Kind }
 func (t Takedown) isPlain() bool { return !t.IsLong && !t.IsOperation }
 
 // hitsAll reports whether the victim makes no difference, apart from the moment.
-func (t Takedown) hitsAll() bool { return t.Faults[0].Target.Pick == fault.All }
+func (t Takedown) hitsAll() bool { return isAll(t.kind(), t.Faults[0].Target) }
+
+// isAll reports whether a kind of fault hits the whole group of its target.
+func isAll(kind fault.Kind, t fault.Target) bool {
+	return t.Pick == fault.All || kind == fault.Outage && t.Pick == "" && t.Group != ""
+}
 
 // takedownsIn returns what some rows make of what the rules allow, in the order of the rules and then of the servers.
 // Combined takedowns come last.
@@ -124,6 +131,7 @@ func (w way) takedowns(a fault.Allowance) (list []Takedown) {
 				list = append(list, Takedown{
 					Name:        w.nameOf(a, profile),
 					Victim:      victim,
+					Way:         w.name,
 					Faults:      []fault.Fault{f},
 					For:         a.For,
 					IsLong:      a.IsLong,
@@ -168,7 +176,7 @@ func (w way) fault(a fault.Allowance, victim, profile string) (f fault.Fault, ok
 
 // target returns whom a fault hits. ok is false if the rule allows no such target.
 func (r reach) target(a fault.Allowance, victim string) (_ fault.Target, ok bool) {
-	picksAll := a.Rule.Target.Pick == fault.All && len(a.Rule.Picks) == 0
+	picksAll := isAll(a.Rule.Kind, a.Rule.Target) && len(a.Rule.Picks) == 0
 	switch {
 	case r == severalServers:
 		return fault.Target{Nodes: beginningWith(victim, a.Victims)[:min(a.Several, len(a.Victims))]}, a.Several > 0

@@ -45,7 +45,7 @@ func TestTakedowns(t *testing.T) {
 		rules   fault.Rules
 		want    string // for n1
 	}{
-		{"the defaults", 3, fault.Default(), "bridge, cut from @servers, cut-clock-back from @servers, kill, one-way from @servers, pause, pause-stop-clock, pause-timers-last, power-loss"},
+		{"the defaults", 3, fault.Default(), "bridge, cut from @servers, cut-clock-back from @servers, kill, one-way from @servers, outage, pause, pause-stop-clock, pause-timers-last, power-loss"},
 		{"two servers have no bridge", 2, fault.Default().Only(fault.Bridge, fault.Kill), "kill"},
 		{"one server", 1, fault.Default(), ""},
 		{"without crashes", 3, fault.Default().WithoutCrashes().Without(fault.Pause, fault.Bridge, fault.OneWay), "cut from @servers, cut-clock-back from @servers"},

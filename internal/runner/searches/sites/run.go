@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/runner/env"
@@ -19,6 +20,8 @@ import (
 type Run struct {
 	Phase  run.Phase
 	Faults []fault.Fault // each comes from the survey of the run with the faults before it
+	// FaultsEnd is when the last of those faults is over.
+	FaultsEnd time.Duration
 	// Unresolved has the IDs of further faults that the name of the run has, see [Run.Resolve].
 	Unresolved []string
 	// Known has the sites that need no more trials.
@@ -28,9 +31,9 @@ type Run struct {
 	Step, Suspect string `json:"-"`
 }
 
-// With returns the run that has one more fault.
-func (r *Run) With(f fault.Fault) *Run {
-	return &Run{Phase: r.Phase, Faults: append(slices.Clip(r.Faults), f)}
+// With returns the run that has the fault of one more trial.
+func (r *Run) With(trial fault.Trial) *Run {
+	return &Run{Phase: r.Phase, Faults: append(slices.Clip(r.Faults), trial.Fault), FaultsEnd: max(r.FaultsEnd, trial.Ends)}
 }
 
 // phaseNames begin the names of runs.
@@ -60,7 +63,7 @@ func parse(name string) run.Experiment {
 
 // Resolve implements [search.Referring]. Each fault takes a survey of the run with the faults before it.
 func (r *Run) Resolve(try func(run.Experiment) *run.Result) (_ run.Experiment, warning string) {
-	resolved := &Run{Phase: r.Phase, Faults: r.Faults}
+	resolved := &Run{Phase: r.Phase, Faults: r.Faults, FaultsEnd: r.FaultsEnd}
 	for _, id := range r.Unresolved {
 		x := try(resolved)
 		if x.System == nil || x.SetupErr != nil {
@@ -70,14 +73,14 @@ func (r *Run) Resolve(try func(run.Experiment) *run.Result) (_ run.Experiment, w
 		if !ok {
 			return resolved, "the fault " + id + " was left out, because its call is gone; " + env.Prefix + "SITES=all tries today's calls"
 		}
-		resolved = resolved.With(trial.Fault)
+		resolved = resolved.With(trial)
 	}
 	return resolved, ""
 }
 
 // Conditions implements [run.Experiment].
 func (r *Run) Conditions() run.Conditions {
-	return run.Conditions{IsCold: r.Phase == run.StartUpPhase, WatchesCalls: true, OnlySurveys: len(r.Faults) == 0}
+	return run.Conditions{IsCold: r.Phase == run.StartUpPhase, WatchesCalls: true, OnlySurveys: len(r.Faults) == 0, FaultsEnd: r.FaultsEnd}
 }
 
 // Arm implements [run.Experiment].

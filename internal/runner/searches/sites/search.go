@@ -77,7 +77,7 @@ func (s *strategy) Next(time.Duration) *search.Run {
 	}
 	if !s.isSurveyed() {
 		r := s.runAt(&Run{Phase: s.phases[len(s.surveys)]})
-		r.IsRequired = true // a claim must count the sites of all phases
+		r.IsRequired = s.hasRounds || len(s.surveys) > 0 // a claim must count the sites of all phases
 		return r
 	}
 	if len(s.queue) == 0 {
@@ -172,7 +172,7 @@ func (s *strategy) list(earlier siteRun, trials []fault.Trial) (runs []siteRun) 
 			s.listed[phase] = append(s.listed[phase], trial.Site)
 		}
 		listed := s.coverage.list(trial, phase, earlier.trial.Name)
-		at := earlier.at.With(trial.Fault)
+		at := earlier.at.With(trial)
 		if len(at.Faults) == 1 {
 			at.Step, at.Suspect = trial.Step, trial.Suspect
 		}

@@ -133,6 +133,11 @@ func (s *Set) HoldsAtAnyLength(name string) bool {
 	return slices.ContainsFunc(s.finals, func(f final) bool { return f.name == name && f.holdsAtAnyLength })
 }
 
+// HoldAtAnyLength reports whether no check relies on the length of the quiet phase.
+func (s *Set) HoldAtAnyLength() bool {
+	return len(s.eventually) == 0 && !slices.ContainsFunc(s.finals, func(f final) bool { return !f.holdsAtAnyLength })
+}
+
 // RunFinals runs the checks after the run; the first that does not hold fails
 // it.
 func (s *Set) RunFinals() {

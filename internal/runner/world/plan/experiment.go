@@ -7,6 +7,7 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/world/machines"
 )
 
 // NeedsCalls reports whether programs have to announce their calls.
@@ -32,6 +33,9 @@ func (p *Plan) armExperiment(phase run.Phase, rules fault.Rules) ([]fault.Fault,
 	p.survey.End()
 	stage := run.Stage{Phase: phase, Injector: p.injector, Rules: rules, Reliable: p.services.Reliable(), Cluster: p.cluster}
 	armed, err := p.Experiment.Arm(stage)
+	for _, replicas := range p.Kinds() {
+		armed.Survey.TreatAsEqual(replicas)
+	}
 	p.survey = cmp.Or(armed.Survey, p.survey)
 	return armed.Faults, err
 }
@@ -44,6 +48,19 @@ func (p *Plan) resize() {
 	}
 }
 
+// EndWithVerdict cuts off the time that cannot change the verdict on an experiment. Call it before [Plan.Arm], and only if
+// the checks wait for the system by themselves.
+func (p *Plan) EndWithVerdict() {
+	if p.Experiment == nil || !p.HasOwnLengths || p.Conditions.OnlySurveys || len(p.script) > 0 {
+		return
+	}
+	if end := p.Conditions.FaultsEnd; end > 0 {
+		takeover := p.End - p.Quiet
+		p.Quiet = min(p.Quiet, max(end, p.Ready)+takeover)
+	}
+	p.End = p.Quiet + time.Millisecond
+}
+
 // cluster returns what a search needs to know to take servers away.
 func (p *Plan) cluster() run.Cluster {
 	c := run.Cluster{
@@ -53,6 +70,7 @@ func (p *Plan) cluster() run.Cluster {
 		Unrestricted: p.Unrestricted,
 		Writes:       p.Writes,
 		MayStall:     p.MayStall,
+		Kinds:        p.machines.ByTraffic(p.Kinds()),
 
 		HasListedOperations: p.HasListedOperations,
 		ShardTakeover:       p.ShardTakeover,
@@ -61,8 +79,21 @@ func (p *Plan) cluster() run.Cluster {
 	case c.Quiet-c.Ready < time.Millisecond: // the shortest outage
 	case p.Allowances != nil:
 		c.Allowed = p.Allowances()
+	case p.StartingUp:
+		c.Allowed = p.withoutJobs(p.injector.Allowances(p.completeRules()))
 	default:
 		c.Allowed = p.injector.Allowances(p.rules)
 	}
 	return c
+}
+
+// withoutJobs leaves out the victims that will have finished when the system is ready.
+func (p *Plan) withoutJobs(allowed []fault.Allowance) []fault.Allowance {
+	isJob := func(name string) bool {
+		return slices.ContainsFunc(p.programs.Jobs(), func(job *machines.Machine) bool { return job.Name() == name })
+	}
+	for i, a := range allowed {
+		allowed[i].Victims = slices.DeleteFunc(a.Victims, isJob)
+	}
+	return allowed
 }

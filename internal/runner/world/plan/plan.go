@@ -56,6 +56,8 @@ type Plan struct {
 	SparedAtStart []fault.Kind
 	// Allowances, unless it is nil, says how a search may take servers away. Otherwise the rules say that.
 	Allowances func() []fault.Allowance
+	// Kinds divides the servers by their jobs. By default, those that one call of the setup has added are a kind.
+	Kinds func() [][]*kernel.Node
 	// HasListedOperations is [run.Cluster.HasListedOperations].
 	HasListedOperations bool
 	// Writes becomes [run.Cluster.Writes].
@@ -102,6 +104,7 @@ func New(phases Phases, source Source, m *machines.Set, p *programs.Set, s *serv
 		}
 	}
 	plan := &Plan{Phases: phases, Source: source, sim: m.Sim, injector: m.Injector, machines: m, programs: p, services: s}
+	plan.Kinds = m.Pools
 	plan.resize()
 	return plan
 }
@@ -155,14 +158,7 @@ func (p *Plan) AddScript(faults []fault.Fault) {
 
 // Arm plans the faults that follow the start-up phase. Everything it draws is fixed by the seed.
 func (p *Plan) Arm() error {
-	p.StartingUp = false
-	if p.Extend != nil {
-		p.rules = slices.Concat(p.rules, p.Extend())
-	}
-	if p.Outlast > 0 {
-		p.rules = p.rules.Outlasting(p.Outlast, p.Several)
-	}
-	p.rules = append(p.rules, p.services.Rules(p.rules)...)
+	p.rules, p.StartingUp = p.completeRules(), false
 	for _, job := range p.programs.Jobs() {
 		p.injector.Finished(job.Node)
 	}
@@ -191,6 +187,18 @@ func (p *Plan) Arm() error {
 	}
 	budget := (p.Replay == nil || p.Reseed.Salt != 0 || p.FaultsOnly) && !p.Unrestricted
 	return p.arm(faults, fault.Options{Quiet: p.Quiet, End: p.End, Script: script, Budget: budget, SparesStopped: p.Conditions.SparesStopped})
+}
+
+// completeRules returns the test's rules with those that its workload and its services add.
+func (p *Plan) completeRules() fault.Rules {
+	rules := p.rules
+	if p.Extend != nil {
+		rules = slices.Concat(rules, p.Extend())
+	}
+	if p.Outlast > 0 {
+		rules = rules.Outlasting(p.Outlast, p.Several)
+	}
+	return slices.Concat(rules, p.services.Rules(rules))
 }
 
 // draw draws random faults from the world's rules.

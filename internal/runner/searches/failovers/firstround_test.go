@@ -1,0 +1,96 @@
+package failovers
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/runner/env"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/search"
+)
+
+// coordinated returns a coordinator and some replicas, which may also be killed.
+func coordinated(replicas int) run.Cluster {
+	var data []string
+	for i := range replicas {
+		data = append(data, fmt.Sprint("data-", i))
+	}
+	system := clusterOf(append([]string{"coordinator"}, data...), 0)
+	kill := system.Allowed[0]
+	kill.Rule.Kind = fault.Kill
+	system.Allowed, system.Kinds = append(system.Allowed, kill), [][]string{{"coordinator"}, data}
+	return system
+}
+
+func observationOf(system run.Cluster) *Observation {
+	return &Observation{
+		Cluster:         &system,
+		Takedowns:       takedownsIn(system.Allowed, ways),
+		MayCrashAtStart: true,
+		Fired:           true,
+		Takeover:        time.Second,
+	}
+}
+
+func TestFirstRoundHasEachFaultOnceForEachKindOfServer(t *testing.T) {
+	for _, replicas := range []int{3, 30} {
+		seen := observationOf(coordinated(replicas))
+		table := NewTable(seen)
+		for _, probe := range table.Probes() {
+			table.LearnProbe(probe, seen)
+		}
+		var got []string
+		for _, c := range table.Cases() {
+			if c.IsFirst {
+				got = append(got, fmt.Sprint(c.Situation.Takedown, " ", c.Victim, " ", c.Situation.Moment))
+			}
+		}
+		var want []string
+		for _, victim := range []string{"coordinator", "data-0"} {
+			for _, way := range []string{"cut", "pause", "kill"} {
+				want = append(want, fmt.Sprint(way, " ", victim, " ", AfterResponse))
+			}
+			want = append(want, fmt.Sprint("kill ", victim, " ", InFirstStart))
+		}
+		slices.Sort(got)
+		slices.Sort(want)
+		if probes := len(table.Probes()); probes != 4 || !slices.Equal(got, want) {
+			t.Errorf("with %d replicas, the first round has %d probes and\n%q\nwant 4 and\n%q", replicas, probes, got, want)
+		}
+	}
+}
+
+// leftAfter searches a cluster whose work grows with the length of a run, and returns what the budget has left.
+func leftAfter(budget time.Duration) search.Rounds {
+	system := coordinated(3)
+	seen := observationOf(system)
+	turns := []search.Turn{{Of: search.Seeds, Percent: 45}, {Of: Search, Percent: 55}}
+	sys := search.System{Budget: time.Minute, Searches: search.List{Search}, Tables: []search.Table{{Lead: Search, InLaps: turns}}}
+	numbered := func(i int) artifact.Run { return artifact.Run{Seed: uint64(i)} }
+	p := sys.Plan(search.Settings{Budget: budget, Seeds: env.MaxSeeds, Seed: numbered, Enumerates: true})
+	for r := p.Next(); r != nil; r = p.Next() {
+		length := system.Quiet
+		if failover, isFailover := r.Experiment.(*Run); isFailover {
+			length = system.Ready + cmp.Or(failover.Phase, system.Quiet-system.Ready)
+		}
+		p.Learn(&search.Outcome{Work: length / 5, Fitting: []string{name}, Observation: search.Observation{Value: seen}})
+	}
+	return p.Claim().Lead.Rounds
+}
+
+// TestAdviceIsRightWithinAQuarter: the advised budget is enough, and three quarters of it are not.
+func TestAdviceIsRightWithinAQuarter(t *testing.T) {
+	firstRound := leftAfter(35 * time.Second).FirstRound.Budget
+	if firstRound == 0 || leftAfter(firstRound).FirstRound.Runs > 0 || leftAfter(firstRound*3/4).FirstRound.Runs == 0 {
+		t.Errorf("the advice for the first round is %v, which is wrong", firstRound)
+	}
+	all := leftAfter(2 * time.Minute).All.Budget
+	if all == 0 || leftAfter(all).All.Runs > 0 || leftAfter(all*3/4).All.Runs == 0 {
+		t.Errorf("the advice for all failovers is %v, which is wrong", all)
+	}
+}
