@@ -17,6 +17,7 @@ type Disks struct {
 	byNode map[*kernel.Node]*Volume
 	namer  kernel.Namer
 	memory memory
+	pages  sparePages
 }
 
 // New makes the disks of a run. The error names a wrong value in cfg.

@@ -126,8 +126,8 @@ func (d *disk) write(x *inode, off int64, p []byte) {
 	d.used += max(off+int64(len(p))-x.data.size, 0)
 	pages := len(x.data.pieces)
 	if len(p) == pageSize && off%pageSize == 0 { // as databases write
-		p = slices.Clone(p)
-		x.data.share(off, p)
+		p = d.all.pages.copyOf(p)
+		x.data.share(piece{off: off, b: p, shared: true, local: true})
 	} else {
 		x.data.write(off, p)
 		p = x.keep(p)
@@ -199,7 +199,11 @@ func (d *disk) hardenOp(x *inode, op *dataOp) {
 		if d.keepsOld {
 			x.remember(span{op.off, op.n}, int64(d.cfg.SectorSize))
 		}
-		x.disk.writeLike(&x.data, op.off, op.data)
+		if page := x.pageOf(op); page != nil {
+			d.all.pages.release(x.disk.share(*page))
+		} else {
+			x.disk.writeLike(&x.data, op.off, op.data)
+		}
 		x.heal(span{op.off, op.n})
 	}
 }

@@ -27,6 +27,7 @@ type piece struct {
 	off    int64
 	b      []byte
 	shared bool // another file or a pending write may have b too, so a write copies it first
+	local  bool // b is from one write of a whole page, and no copy of the file has it; see pages.go
 }
 
 func (p *piece) end() int64 { return p.off + int64(len(p.b)) }
@@ -97,13 +98,14 @@ func (s *sparse) at(off int64) byte {
 // write puts p at off and makes the file longer as needed.
 func (s *sparse) write(off int64, p []byte) { s.writeLike(nil, off, p) }
 
-// share makes a whole page part of the file, without a copy. Nobody may change the page.
-func (s *sparse) share(off int64, page []byte) {
-	if i := s.find(off); i < len(s.pieces) && s.pieces[i].off == off && len(s.pieces[i].b) == pageSize {
-		s.pieces[i] = piece{off, page, true}
-		return
+// share makes a whole page part of the file, without a copy. Nobody may change the page. It returns the piece that was there.
+func (s *sparse) share(page piece) (old piece) {
+	if s.pageBefore(page.end()) == nil {
+		s.writeLike(&sparse{pieces: []piece{page}}, page.off, page.b)
 	}
-	s.writeLike(&sparse{pieces: []piece{{off, page, true}}}, off, page)
+	place := s.pageBefore(page.end())
+	old, *place = *place, page
+	return old
 }
 
 // writeLike is write for bytes that o probably has too. A page that the write completes shares
@@ -130,7 +132,7 @@ func (s *sparse) writeLike(o *sparse, off int64, p []byte) {
 		}
 		if same {
 			twin.shared = true
-			*q = *twin
+			*q = piece{off: twin.off, b: twin.b, shared: true}
 		}
 		from = next
 	}
@@ -241,7 +243,7 @@ func (s *sparse) take(o *sparse, from, to int64) {
 // clone returns a copy. The two share each page until one of them writes to it.
 func (s *sparse) clone() sparse {
 	for i := range s.pieces {
-		s.pieces[i].shared = true
+		s.pieces[i].shared, s.pieces[i].local = true, false
 	}
 	return sparse{s.size, slices.Clone(s.pieces)}
 }

@@ -31,7 +31,7 @@ func TestSparse(t *testing.T) {
 			case 2:
 				off -= off % pageSize
 				page := bytes.Repeat([]byte{byte(i)}, pageSize)
-				s.share(off, page)
+				s.share(piece{off: off, b: page, shared: true})
 				plain = append(plain, make([]byte, max(off+pageSize-int64(len(plain)), 0))...)
 				copy(plain[off:], page)
 				s.write(off+1, []byte{0xff})
