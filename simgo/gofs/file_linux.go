@@ -129,8 +129,11 @@ func (f *file) readAt(c call, p []byte, off int64) (int, syscall.Errno) {
 		return f.fixed.readAt(f.process, p, off)
 	}
 	c.memory.saveFile(f)
-	b := c.buffer(len(p))
-	defer c.giveBack(b)
+	b := p
+	if linux.IsOnStack(p) {
+		b = c.buffer(len(p))
+		defer c.giveBack(b)
+	}
 	r, errno := c.do(simdisk.Op{Kind: simdisk.Read, File: f.disk, Off: off, Data: b})
 	copy(p, b[:r.N])
 	if r.N > 0 || errors.Is(r.Err, io.EOF) {
@@ -153,9 +156,12 @@ func (f *file) writeAt(c call, p []byte, off int64) (n int, end int64, errno sys
 		}
 		return len(p), 0, 0 // only devices can be opened for writing
 	}
-	b := c.buffer(len(p))
-	defer c.giveBack(b)
-	copy(b, p)
+	b := p
+	if linux.IsOnStack(p) {
+		b = c.buffer(len(p))
+		defer c.giveBack(b)
+		copy(b, p)
+	}
 	op := simdisk.Op{Kind: simdisk.Write, File: f.disk, Off: off, Data: b}
 	if f.Flags&syscall.O_APPEND != 0 {
 		op.Kind = simdisk.Append

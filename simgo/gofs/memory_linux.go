@@ -107,10 +107,12 @@ func (x *image) put(p []byte, off int64) syscall.Errno {
 }
 
 // update shows a write. Databases rewrite the same pages, and a copy to the view saves a system call
-// for each. The view is made anew when the file has doubled.
+// for each. A long write goes to new pages, where it would cause a page fault for each. The view is made
+// anew when the file has doubled.
 //
 //go:nocheckptr
 func (x *image) update(p []byte, off int64) {
+	const longWrite = 4 * pageSize
 	if len(p) == 0 {
 		return
 	}
@@ -118,7 +120,7 @@ func (x *image) update(p []byte, off int64) {
 		x.remap()
 	}
 	at := x.view.at + uintptr(off)
-	if at+uintptr(len(p)) > x.view.end || off+int64(len(p)) > x.size {
+	if len(p) >= longWrite || at+uintptr(len(p)) > x.view.end || off+int64(len(p)) > x.size {
 		_ = x.put(p, off) // fails only if the real machine is out of memory
 		return
 	}

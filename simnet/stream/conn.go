@@ -171,7 +171,7 @@ func (c *Conn) Write(b []byte) (int, error) {
 	c.noteSent(b[:sent])
 	c.tap(b[:sent], true)
 	if n > cap(c.out.bytes)-len(c.out.bytes) {
-		c.out.bytes = slices.Grow(c.out.bytes, max(n, minSendMemory))
+		c.out.bytes = slices.Grow(c.out.bytes, max(n, len(c.out.bytes), minSendMemory))
 	}
 	c.out.bytes = append(c.out.bytes, b[:sent]...)
 	if c.pump(); sent < n {

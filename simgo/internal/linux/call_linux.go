@@ -104,6 +104,13 @@ func (c *Call) Pointer(i int) unsafe.Pointer {
 	return *(*unsafe.Pointer)(unsafe.Pointer(&at))
 }
 
+// IsOnStack reports whether a buffer is in the stack of the program, so that it must not be kept on the heap.
+func IsOnStack(b []byte) bool {
+	low, high := stackBounds()
+	at := uintptr(unsafe.Pointer(unsafe.SliceData(b)))
+	return at >= low && at < high
+}
+
 // Arg returns argument i as a pointer to a T.
 func Arg[T any](c *Call, i int) *T { return (*T)(c.Pointer(i)) }
 
