@@ -25,7 +25,7 @@ func (s *Sim) Again(st Stream) Stream {
 func (s *Sim) redrawn(st Stream) Stream {
 	for _, b := range slices.Backward(s.cfg.Branches) {
 		if s.now >= b.At {
-			st = st.salted(b.Seed)
+			st = b.Again(st)
 			break
 		}
 	}
@@ -42,3 +42,6 @@ type Branch struct {
 	At   Time
 	Seed uint64
 }
+
+// Again returns the stream that replaces st in this branch.
+func (b Branch) Again(st Stream) Stream { return st.salted(b.Seed) }

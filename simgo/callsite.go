@@ -52,7 +52,7 @@ func (p *Process) CallSite(handed bool) *kernel.Code {
 	own, route, worksFor := currentCallers()
 	if own[0] != 0 {
 		*worksFor = own
-	} else if handed || p.runtime.isSQLiteRoute(route) {
+	} else if handed || isSQLiteRoute(route) {
 		own = *worksFor
 	}
 	return p.CodeOf(Work{own, route})
@@ -93,11 +93,21 @@ func (p *Process) CodeOf(work Work) *kernel.Code {
 	return code
 }
 
+// knownLines saves time, because each run makes its calls at the same lines.
+var knownLines = map[Work][]kernel.Frame{} //faultline:allow package-var it is a cache
+
 func (w Work) lines() []kernel.Frame {
-	if lines := linesOf(w.callers[:], userLines, isUsersFrame); len(lines) > 0 {
-		return lines
+	lines, isKnown := knownLines[w]
+	if !isKnown {
+		if lines = linesOf(w.callers[:], userLines, isUsersFrame); !w.IsUsers() {
+			lines = libraryStack() // the route has the whole stack
+		}
+		knownLines[w] = lines
 	}
-	return libraryStack()
+	if len(lines) == 0 {
+		return libraryStack()
+	}
+	return lines
 }
 
 func isUsersFrame(f runtime.Frame) bool {

@@ -55,6 +55,9 @@ func (o *observed) task(number uint32) fact.Task {
 // Task returns the request that the running goroutine serves. The result is zero in a run without a full trace, and
 // for a goroutine of a library that may work for several requests at once.
 func (p *Process) Task() fact.Task {
+	if !p.runtime.isTraced {
+		return fact.Task{}
+	}
 	if author, ok := p.relayedAuthor(); ok {
 		return author.Task
 	}

@@ -101,6 +101,7 @@ type Runtime struct {
 	changed        bool          // timers of programs have fired, or a process has ended, since the last settle
 	ended          bool          // a process has, and is among the live ones
 	redraws        []kernel.Time // moments to come from which on the run draws something else
+	laterSeeds     []uint64      // from which it can draw its algorithm then
 	aimsStallsAt   kernel.Time   // see [Runtime.AimStalls]; 0 for never
 	suspendsStalls bool          // see [Runtime.SuspendStalls]
 	hasNewOptions  bool          // the runtime does not know them yet
@@ -135,7 +136,6 @@ type Runtime struct {
 	alive          int                 // goroutines of programs
 	cCallers       map[uintptr]bool    // Go functions that have called C code
 	cPackages      []string            // and their packages
-	sqliteRoutes   map[uint64]bool     // see isSQLiteRoute
 	addedWork      time.Duration
 	keyWork        time.Duration
 	hashWork       time.Duration // of password hashes that cannot be memoized
@@ -191,13 +191,14 @@ func New(cfg *kernel.Config) (*Runtime, error) {
 	r.options.clocks = r.clocks
 	for _, b := range cfg.Branches {
 		r.redraws = append(r.redraws, b.At)
+		r.laterSeeds = append(r.laterSeeds, b.Again(kernel.NewStream(cfg.Seed, redrawStream)).At(0))
 	}
 	if cfg.Redraw.Salt != 0 {
 		r.redraws = append(r.redraws, cfg.Redraw.At)
 		slices.Sort(r.redraws)
+		r.options.counts, r.options.countsLibrary = true, true // see prepareRedraws
 	}
 	r.options.drawSearch(cfg.Seed)
-	r.options.counts = r.options.counts || len(r.redraws) > 0 // counting cannot begin later
 	r.given, r.choices.stalls, r.misuse = givenChoices(cfg.Replay)
 	r.choices.inLibrary = slices.ContainsFunc(cfg.Replay, mayBeInLibrary)
 	cfg.Settle, cfg.Switch = r.settle, r.switchTo
@@ -372,15 +373,21 @@ func (r *Runtime) settle() bool {
 	return ran
 }
 
+// redrawStream has the seed of the programs after a redraw.
+const redrawStream = "go"
+
 // redraw draws what programs choose from now on as the simulator draws its own choices. Given ones
 // stay given in a branch, but not in a redraw.
 func (r *Runtime) redraw() {
 	for len(r.redraws) > 0 && r.sim.Now() >= r.redraws[0] {
 		r.redraws = r.redraws[1:]
 	}
-	seed, redrawn := r.sim.Stream("go").At(0), r.sim.Redrawn()
+	seed, redrawn := r.sim.Stream(redrawStream).At(0), r.sim.Redrawn()
 	if !redrawn {
 		r.options.drawSearch(seed)
+	}
+	if !r.options.countsLibrary { // then only the process of a test would use this level
+		r.options.library = 0
 	}
 	if r.aimsStallsAt > 0 && r.sim.Now() >= r.aimsStallsAt {
 		r.options.stallMost()

@@ -46,7 +46,10 @@ func (o *runOptions) drawSearch(seed uint64) {
 // AimStalls makes goroutines stall as often as any seed lets them, from a moment on. The run's seed still chooses the
 // algorithm. A replay needs no such call, because its choices have the stalls. Call it before [Runtime.Run].
 func (r *Runtime) AimStalls(from kernel.Time) {
-	r.aimsStallsAt, r.options.counts = from, true
+	r.aimsStallsAt = from
+	if len(r.redraws) == 0 || from < r.redraws[0] { // no branch has begun by then
+		r.laterSeeds = append(r.laterSeeds, kernel.NewStream(r.options.seed, redrawStream).At(0))
+	}
 	r.redraws = append(r.redraws, from)
 	slices.Sort(r.redraws)
 }
@@ -85,15 +88,26 @@ func (o *runOptions) stallsBriefly() bool { return o.stallLimit >= 0 && o.stallL
 // firstOptions returns the options with which the run begins. A replay looks for a given choice at each
 // operation. If none is given, a run without odds has the same schedule and is faster.
 func (r *Runtime) firstOptions() *runOptions {
+	r.options.countsLibrary = r.options.countsLibrary || r.options.explores || r.choices.inLibrary || r.allowsVisits
+	r.prepareRedraws()
 	o := r.options
-	o.countsLibrary = o.explores || len(r.redraws) > 0 || r.choices.inLibrary || r.allowsVisits
-	r.options.countsLibrary = o.countsLibrary // counting cannot begin later
 	listsVisits = false
 	if o.replay && !o.explores && !r.allowsVisits && len(r.given)+len(r.choices.stalls)+len(r.redraws) == 0 {
 		o.replay, o.odds, o.algorithm, o.visitStalls = false, [choiceKinds]uint32{}, inOrder, 0
 		o.after, o.wakes, o.counts = false, false, false
 	}
 	return &o
+}
+
+// prepareRedraws makes the run count visits from its start, if it needs those counts after a redraw. Counting cannot begin
+// later. Most seeds need no counts in the standard library, where each visit costs a walk of the stack.
+func (r *Runtime) prepareRedraws() {
+	o := &r.options
+	for _, seed := range r.laterSeeds {
+		later := runOptions{stallLimit: o.stallLimit}
+		later.drawSearch(seed)
+		o.counts, o.countsLibrary = o.counts || later.counts, o.countsLibrary || later.library >= libraryEntries
+	}
 }
 
 // Alternative is a choice that a run could have made. A systematic search adds it to the choices that

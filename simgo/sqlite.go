@@ -33,16 +33,15 @@ func calledBySQLite(stack []uintptr) bool {
 	}
 }
 
+var sqliteRoutes = map[uint64]bool{} //faultline:allow package-var it is a cache
+
 // isSQLiteRoute is [calledBySQLite] for the running goroutine, whose stack has this route.
-func (r *Runtime) isSQLiteRoute(route uint64) bool {
-	is, known := r.sqliteRoutes[route]
+func isSQLiteRoute(route uint64) bool {
+	is, known := sqliteRoutes[route]
 	if !known {
 		var stack [32]uintptr
 		is = calledBySQLite(stack[:runtime.Callers(2, stack[:])])
-		if r.sqliteRoutes == nil {
-			r.sqliteRoutes = map[uint64]bool{}
-		}
-		r.sqliteRoutes[route] = is
+		sqliteRoutes[route] = is
 	}
 	return is
 }

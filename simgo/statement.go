@@ -199,7 +199,7 @@ func (p *Process) InDatabase() bool {
 	_, route, _ := currentCallers()
 	is, known := r.databases.routes[route]
 	if !known {
-		is = r.isSQLiteRoute(route) || calledByPackageSQL()
+		is = isSQLiteRoute(route) || calledByPackageSQL()
 		r.databases.routes[route] = is
 	}
 	return is
