@@ -18,7 +18,10 @@ func (p *Plan) NeedsCalls() bool {
 	}
 	hasSite := func(t fault.Trigger) bool { return t.Site != "" }
 	inFault := slices.ContainsFunc(faults, func(f fault.Fault) bool { return hasSite(f.When) })
-	inRule := slices.ContainsFunc(p.rules, func(r fault.Rule) bool { return slices.ContainsFunc(r.Whens, hasSite) })
+	inRule := slices.ContainsFunc(p.rules, func(r fault.Rule) bool {
+		isLong := fault.Rules{r}.HasLongOutages() // only the search of call sites lets a call hang for minutes
+		return !isLong && slices.ContainsFunc(r.Whens, hasSite)
+	})
 	return inFault || inRule || p.Conditions.WatchesCalls
 }
 
