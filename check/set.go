@@ -13,7 +13,7 @@ type Set struct {
 	// Required.
 	Add func(op *history.Operation) (element any, ok bool)
 	// Read returns the elements that a successful operation read, and false for
-	// other operations. Required.
+	// other operations. The checker does not keep the slice. Required.
 	Read func(op *history.Operation) (elements []any, ok bool)
 	// Excuse, if not nil, returns a reason why a missing element is not held
 	// against the system, such as a failed sync of its range, or "".
@@ -30,51 +30,89 @@ func (c Set) Check(ops iter.Seq[*history.Operation]) error {
 		return err
 	}
 	var p problems
-	added, byElement := index(ops, c.Add, &p)
-	var reads []*history.Operation
+	added, _ := index(ops, c.Add, &p)
+	r := newSetReader(c, &p, added)
+	var last *history.Operation
 	for op := range ops {
 		if op.Status != history.OK {
 			continue
 		}
-		if _, ok := c.Read(op); ok {
-			reads = append(reads, op)
+		switch elements, isRead := c.Read(op); {
+		case isRead && c.LastOnly:
+			last = op
+		case isRead:
+			r.read(op, elements)
 		}
 	}
-	if c.LastOnly && len(reads) > 1 {
-		reads = reads[len(reads)-1:]
-	}
-	lost := map[any]bool{} // reported already
-	for _, op := range reads {
-		elements, _ := c.Read(op)
-		c.read(&p, op, elements, added, byElement, lost)
+	if last != nil {
+		elements, _ := c.Read(last)
+		r.read(last, elements)
 	}
 	return p.err()
 }
 
-func (c Set) read(p *problems, op *history.Operation, elements []any, added []mapped, byElement map[any]*history.Operation, lost map[any]bool) {
-	has := map[any]bool{}
-	for _, e := range elements {
-		k := p.key(e)
-		from := byElement[k]
-		switch {
-		case has[k]:
-			p.add("%v has %s twice", op, history.Text(e))
-		case from == nil:
-			p.add("%v has %s, which nobody added", op, history.Text(e))
-		case !possible(from):
-			p.add("%v has %s, whose addition failed: %v", op, history.Text(e), from)
-		case before(op.Return, from.Invoke):
-			p.add("%v has %s, which was added only later: %v", op, history.Text(e), from)
-		}
-		has[k] = true
-	}
+// setReader judges one read after the other. Thousands of reads can have thousands of elements each, so a read allocates nothing.
+type setReader struct {
+	Set
+	*problems
+	added   []*setElement
+	byKey   map[any]*setElement // also those that nobody has added
+	earlier []*setElement       // of the earlier reads, by their position
+}
+
+// setElement is an element with what the reads have shown of it. Its op is nil if nobody has added it.
+type setElement struct {
+	mapped
+	readBy *history.Operation // the latest read that has it
+	isLost bool               // and that was reported
+}
+
+func newSetReader(c Set, p *problems, added []mapped) *setReader {
+	r := &setReader{Set: c, problems: p, byKey: make(map[any]*setElement, len(added))}
 	for _, a := range added {
-		if !over(a.op, op) || has[a.key] || lost[a.key] {
+		e := &setElement{mapped: a}
+		r.added, r.byKey[a.key] = append(r.added, e), e
+	}
+	return r
+}
+
+// find returns the element at a position of a read. Most reads begin like the earlier ones, which saves the lookup.
+func (r *setReader) find(position int, element any) *setElement {
+	key := r.key(element)
+	if position < len(r.earlier) && r.earlier[position].key == key {
+		return r.earlier[position]
+	}
+	e := r.byKey[key]
+	if e == nil {
+		e = &setElement{mapped: mapped{element: element, key: key}}
+		r.byKey[key] = e
+	}
+	r.earlier = append(r.earlier[:position], e)
+	return e
+}
+
+func (r *setReader) read(op *history.Operation, elements []any) {
+	for i, element := range elements {
+		e := r.find(i, element)
+		switch {
+		case e.readBy == op:
+			r.add("%v has %s twice", op, history.Text(element))
+		case e.op == nil:
+			r.add("%v has %s, which nobody added", op, history.Text(element))
+		case !possible(e.op):
+			r.add("%v has %s, whose addition failed: %v", op, history.Text(element), e.op)
+		case before(op.Return, e.op.Invoke):
+			r.add("%v has %s, which was added only later: %v", op, history.Text(element), e.op)
+		}
+		e.readBy = op
+	}
+	for _, e := range r.added {
+		if e.readBy == op || e.isLost || !over(e.op, op) {
 			continue
 		}
-		lost[a.key] = true
-		if !excused(a, c.Excuse, c.Report) {
-			p.add("%v lacks %s, which had been added: %v", op, history.Text(a.element), a.op)
+		e.isLost = true
+		if !excused(e.mapped, r.Excuse, r.Report) {
+			r.add("%v lacks %s, which had been added: %v", op, history.Text(e.element), e.op)
 		}
 	}
 }

@@ -85,12 +85,17 @@ func (f *feed) mayBeCopy(write *history.Operation) bool {
 	return f.AtLeastOnce && outputOf[position](write) == 0 && !f.areOriginals[f.receipts[valueOf(write)]]
 }
 
-func (s *stream) judge(h hearing) verdict {
-	if found := s.feedOf(h.ops).judgeValues(); found.err != nil {
+func (s *stream) judge(h hearing) verdict { return s.feedOf(h.ops).judge(h) }
+
+// judge is for a feed with the whole history.
+func (f *feed) judge(h hearing) verdict {
+	if found := f.judgeValues(); found.err != nil {
 		return found
 	}
-	f := s.feedOf(h.ordered())
-	if found := f.judgeOrder(); found.err != nil || h.readings == nil || h.orderEnd() != nil {
+	if h.orderEnd() != nil {
+		return f.feedOf(h.ordered()).judgeOrder()
+	}
+	if found := f.judgeOrder(); found.err != nil || h.readings == nil {
 		return found
 	}
 	for _, c := range f.current() {
@@ -103,10 +108,10 @@ func (s *stream) judge(h hearing) verdict {
 
 // judgeEnd demands that each subscriber has got a write that has begun since some operation.
 func (s *stream) judgeEnd(h hearing, since int) verdict {
-	if found := s.judge(h); found.err != nil {
+	f := s.feedOf(h.ops)
+	if found := f.judge(h); found.err != nil {
 		return found
 	}
-	f := s.feedOf(h.ops)
 	isNew := func(receipt *history.Operation) bool {
 		change, _ := receivedBy(receipt)
 		return f.writers[change.Value] != nil && f.writers[change.Value].ID >= since

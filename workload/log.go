@@ -131,16 +131,20 @@ func (l *log) finish(a *audit) verdict { return a.insist(l.append) }
 
 // contents returns the checker for the reads that isChecked selects. It ignores the order of the entries.
 func (l *log) contents(isChecked func(*history.Operation) bool) check.Set {
+	var all []any // of the latest read; most reads begin alike, and each conversion allocates
 	return check.Set{
 		Add: func(op *history.Operation) (any, bool) { return elementOf(op), !l.isRead(op) },
-		Read: func(op *history.Operation) (all []any, ok bool) {
+		Read: func(op *history.Operation) ([]any, bool) {
 			if !isChecked(op) {
 				return nil, false
 			}
-			for _, entry := range outputOf[entries](op) {
-				all = append(all, entry)
+			read := outputOf[entries](op)
+			for i, entry := range read {
+				if i == len(all) || all[i] != entry {
+					all = append(all[:i], entry)
+				}
 			}
-			return all, true
+			return all[:len(read)], true
 		},
 	}
 }

@@ -48,7 +48,8 @@ type Checker struct {
 
 	mu       sync.Mutex
 	latest   int64
-	contents map[string]claim   // by what they are about
+	contents map[string]claim // by what they are about
+	values   map[change]claim
 	changes  []change           // that any answer or watch has shown
 	writers  map[int64]*Request // that were acknowledged, by revision
 	watches  []*Watch
@@ -65,7 +66,7 @@ type change struct {
 
 // New returns a checker that reports to r.
 func New(r Reporter) *Checker {
-	return &Checker{report: r, contents: map[string]claim{}, writers: map[int64]*Request{}}
+	return &Checker{report: r, contents: map[string]claim{}, values: map[change]claim{}, writers: map[int64]*Request{}}
 }
 
 // Latest returns the highest revision in the answer to any request, or 0.
@@ -85,8 +86,11 @@ func (c *Checker) Value(member string, revision int64, key, value string) {
 }
 
 func (c *Checker) value(member string, at change, value string) {
-	if c.compare(member, fmt.Sprintf("revision %d of %s", at.revision, at.key), value) {
-		c.changes = append(c.changes, at)
+	switch first, isKnown := c.values[at]; {
+	case !isKnown:
+		c.values[at], c.changes = claim{member, value}, append(c.changes, at)
+	case first.text != value:
+		c.disagree(first, claim{member, value}, fmt.Sprintf("revision %d of %s", at.revision, at.key))
 	}
 }
 
@@ -95,22 +99,18 @@ func (c *Checker) value(member string, at change, value string) {
 func (c *Checker) Contents(member, at, text string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.compare(member, at, text)
+	switch first, isKnown := c.contents[at]; {
+	case !isKnown:
+		c.contents[at] = claim{member, text}
+	case first.text != text:
+		c.disagree(first, claim{member, text}, at)
+	}
 }
 
-// compare checks a claim against the first one about the same thing. It reports whether this is
-// the first one.
-func (c *Checker) compare(member, at, text string) (isFirst bool) {
-	first, ok := c.contents[at]
-	if !ok {
-		c.contents[at] = claim{member, text}
-		return true
-	}
-	if first.member == member {
+// disagree reports a claim that differs from the first one about the same thing.
+func (c *Checker) disagree(first, later claim, at string) {
+	if first.member == later.member {
 		first.member = "its earlier state"
 	}
-	if first.text != text {
-		c.report.Fail(Agree, "%s disagrees with %s at %s. It has %q instead of %q.", member, first.member, at, text, first.text)
-	}
-	return false
+	c.report.Fail(Agree, "%s disagrees with %s at %s. It has %q instead of %q.", later.member, first.member, at, later.text, first.text)
 }

@@ -44,7 +44,7 @@ func (w *Watch) Delivered(revision int64, key, value string) {
 		c.report.Fail(Complete, "a watch from revision %d has delivered revision %d", w.from, revision)
 	case revision < w.last():
 		c.report.Fail(Complete, "a watch has delivered revision %d after revision %d", revision, w.last())
-	case w.has(next):
+	case revision == w.last() && w.has(next):
 		c.report.Fail(Complete, "a watch has delivered the change of %s at revision %d twice", key, revision)
 	default:
 		w.delivered = append(w.delivered, next)
@@ -93,8 +93,11 @@ func (c *Checker) CheckWatches() error {
 	defer c.mu.Unlock()
 	slices.SortStableFunc(c.changes, func(a, b change) int { return cmp.Compare(a.revision, b.revision) })
 	for i, w := range c.watches {
+		ahead := w.delivered // usually in the same order, which saves the search
 		for _, known := range between(c.changes, w.from, max(w.last(), w.next)) {
-			if strings.HasPrefix(known.key, w.prefix) && !w.has(known) {
+			if len(ahead) > 0 && ahead[0] == known {
+				ahead = ahead[1:]
+			} else if strings.HasPrefix(known.key, w.prefix) && !w.has(known) {
 				return &Gap{Watch: i, Revision: known.revision, Key: known.key}
 			}
 		}
