@@ -28,26 +28,25 @@ func Inbound(name string) Pair { return Pair{Any, name} }
 // pair identifies a link by the indexes of its two ports.
 type pair struct{ from, to int32 }
 
-// linkSet is a set of links. A look-up takes the same time whatever its size, and
-// its size is that of what was named, never nodes squared.
+// linkSet is a set of links. A look-up takes the same time whatever its size.
 type linkSet struct {
-	all    bool             // every link but those to oneself
-	from   map[int32]bool   // every link from these
-	to     map[int32]bool   // every link to these
-	exact  map[pair]bool    // these links
-	groups map[int32]bitset // if not nil: links between members of different groups
+	all    bool    // every link but those to oneself
+	from   bitset  // every link from these ports
+	to     bitset  // every link to these
+	exact  bitsets // the links from a port to these
+	groups bitsets // if not nil: links between members of different groups
 }
 
 // contains reports whether the link is in the set.
 func (s *linkSet) contains(p pair) bool {
 	if s.groups != nil {
-		a, b := s.groups[p.from], s.groups[p.to]
+		a, b := s.groups.of(p.from), s.groups.of(p.to)
 		return a != nil && b != nil && !a.intersects(b)
 	}
-	if s.exact[p] {
+	if s.exact.of(p.from).has(p.to) {
 		return true
 	}
-	return p.from != p.to && (s.all || s.from[p.from] || s.to[p.to])
+	return p.from != p.to && (s.all || s.from.has(p.from) || s.to.has(p.to))
 }
 
 // anyPort in a pair stands for every port.
@@ -59,45 +58,62 @@ func (s *linkSet) add(p pair) {
 	case p.from == anyPort && p.to == anyPort:
 		s.all = true
 	case p.from == anyPort:
-		put(&s.to, p.to)
+		s.to.add(p.to)
 	case p.to == anyPort:
-		put(&s.from, p.from)
+		s.from.add(p.from)
 	default:
-		put(&s.exact, p)
+		s.exact.add(p.from, p.to)
 	}
-}
-
-func put[K comparable](m *map[K]bool, key K) {
-	if *m == nil {
-		*m = map[K]bool{}
-	}
-	(*m)[key] = true
 }
 
 // linksBetween returns the links between members of different groups.
 func linksBetween(groups [][]int32) linkSet {
-	s := linkSet{groups: map[int32]bitset{}}
+	s := linkSet{groups: bitsets{}}
 	for i, g := range groups {
 		for _, port := range g {
-			if s.groups[port] == nil {
-				s.groups[port] = make(bitset, (len(groups)+63)/64)
-			}
-			s.groups[port][i/64] |= 1 << (i % 64)
+			s.groups.add(port, int32(i))
 		}
 	}
 	return s
 }
 
-// bitset is a set of groups, one bit each.
+// bitset is a set of ports or groups, one bit each.
 type bitset []uint64
 
+func (b bitset) has(i int32) bool { return int(i/64) < len(b) && b[i/64]&(1<<(i%64)) != 0 }
+
+func (b *bitset) add(i int32) {
+	for len(*b) <= int(i/64) {
+		*b = append(*b, 0)
+	}
+	(*b)[i/64] |= 1 << (i % 64)
+}
+
 func (b bitset) intersects(o bitset) bool {
-	for i := range b {
+	for i := range min(len(b), len(o)) {
 		if b[i]&o[i] != 0 {
 			return true
 		}
 	}
 	return false
+}
+
+// bitsets has a set for each port.
+type bitsets []bitset
+
+// of returns nil for a port to whose set nothing was added.
+func (s bitsets) of(port int32) bitset {
+	if int(port) >= len(s) {
+		return nil
+	}
+	return s[port]
+}
+
+func (s *bitsets) add(port, i int32) {
+	for len(*s) <= int(port) {
+		*s = append(*s, nil)
+	}
+	(*s)[port].add(i)
 }
 
 // maxNames is how many nodes or links the text of an effect names.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"sort"
 	"time"
 
 	"github.com/hmdsefi/faultline/internal/runner/failure"
@@ -30,7 +31,8 @@ func (s *Set) Progress(name string, within time.Duration, check func(since time.
 }
 
 // Calm returns since when faults have spared a set of servers that suffices, all links among them, and their links to some
-// client. Spares count as servers. isCalm is false if there is no such set now.
+// client. Spares count as servers. isCalm is false if there is no such set now. A set that suffices must still do so
+// with more servers.
 type Calm func(suffices func(servers []*kernel.Node) bool) (since time.Duration, isCalm bool)
 
 // OwnProgress is like [Set.Progress] for a check that keeps its own bound, and knows which servers it needs. The check is
@@ -44,7 +46,7 @@ func (s *Set) OwnProgress(name string, period time.Duration, check func() error)
 		best := calm{disturbed: true}
 		for _, client := range p.distinctClients() {
 			for first := range p.servers {
-				best = best.or(p.gather(first, client, suffices))
+				best = p.gather(first, client, suffices, best)
 			}
 		}
 		return max(time.Duration(best.since), s.phases.Ready), !best.disturbed
@@ -64,24 +66,30 @@ func (p *progress) distinctClients() (clients []int) {
 	return clients
 }
 
-// gather begins with one server, and adds the calmest of the others until they suffice.
-func (p *progress) gather(first, client int, suffices func([]*kernel.Node) bool) (all calm) {
+// gather begins with one server, and adds the calmest of the others until they suffice. It returns best unless those servers
+// have been undisturbed for longer.
+func (p *progress) gather(first, client int, suffices func([]*kernel.Node) bool, best calm) calm {
 	var chosen []*kernel.Node
+	var calms []calm                      // of the chosen servers up to each one
 	candidates := make([]calm, p.servers) // each with its links to the client and to the chosen servers
 	for i := range candidates {
 		candidates[i] = p.peers[i].and(p.links[i][client])
 	}
+	var all calm
 	for next := first; !candidates[next].disturbed; next = slices.Index(candidates, slices.MinFunc(candidates, calm.compare)) {
-		all, chosen = all.and(candidates[next]), append(chosen, p.peers[next].node)
-		if suffices(chosen) {
-			return all
+		if all = all.and(candidates[next]); all.compare(best) >= 0 {
+			break
 		}
+		chosen, calms = append(chosen, p.peers[next].node), append(calms, all)
 		for i := range candidates {
 			candidates[i] = candidates[i].and(p.links[i][next])
 		}
 		candidates[next].disturbed = true // so it is not chosen again
 	}
-	return calm{disturbed: true}
+	if len(chosen) == 0 || !suffices(chosen) {
+		return best
+	}
+	return calms[sort.Search(len(chosen), func(last int) bool { return suffices(chosen[:last+1]) })]
 }
 
 func (s *Set) addProgress(p *progress) {
