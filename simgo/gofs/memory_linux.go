@@ -241,11 +241,12 @@ func (m *memory) add(r region) {
 	}
 }
 
-// collect gives up the images and files that no region uses any more.
-func (c call) collect() {
+// collect gives up the images and files that no region uses any more. With mayReturn, the images that only the simulator
+// writes stay until the next map, because a database that grows unmaps its file and maps it again.
+func (c call) collect(mayReturn bool) {
 	m := &c.memory
 	m.images = slices.DeleteFunc(m.images, func(x *image) bool {
-		if slices.ContainsFunc(m.regions, func(r region) bool { return r.image == x }) {
+		if mayReturn && !x.written || slices.ContainsFunc(m.regions, func(r region) bool { return r.image == x }) {
 			return false
 		}
 		x.save()
@@ -308,7 +309,7 @@ func (c call) mmap() (int, syscall.Errno) {
 		r.at, r.end = at, at+pages(c.Args[1])
 		c.memory.add(r)
 	}
-	c.collect()
+	c.collect(false)
 	return int(at), errno
 }
 
@@ -323,7 +324,7 @@ func (c call) munmap() (int, syscall.Errno) {
 		}
 	}
 	c.memory.forget(at, end)
-	c.collect()
+	c.collect(true)
 	return 0, 0
 }
 
@@ -351,7 +352,7 @@ func (c call) mremap() (int, syscall.Errno) {
 	moved.at, moved.end, moved.off = uintptr(at), uintptr(at)+pages(c.Args[2]), r.off+int64(old-r.at)
 	c.memory.forget(old, old+pages(c.Args[1]))
 	c.memory.add(moved)
-	c.collect()
+	c.collect(false)
 	return at, 0
 }
 
