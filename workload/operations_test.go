@@ -83,6 +83,9 @@ func TestProgressOfUnequalServers(t *testing.T) {
 	for _, c := range []fleetTest{
 		{"shards", blueprint{servers: 5, copies: 3}, workload.Options{}, ""},
 		{"one shard has no failover", blueprint{servers: 5, copies: 3, fixedLeader: true}, workload.Options{}, progresses},
+		{"nine servers", blueprint{servers: 9}, workload.Options{}, ""},
+		{"nine servers with shards", blueprint{servers: 9, copies: 3}, workload.Options{}, ""},
+		{"nine servers with one fixed leader", blueprint{servers: 9, fixedLeader: true}, workload.Options{}, progresses},
 		{"shards without replicas", blueprint{copies: 1}, workload.Options{}, ""},
 		{"shards without replicas that forward", blueprint{copies: 1, forwards: true}, workload.Options{}, ""},
 		{"one fixed leader", blueprint{fixedLeader: true}, workload.Options{}, progresses},

@@ -18,6 +18,9 @@ type recovery struct {
 	stalled     []piece       // were never written
 }
 
+// showsShards reports whether some pieces have needed much longer than others.
+func (seen recovery) showsShards() bool { return seen.wasUneven && seen.last > 2*seen.first }
+
 // tryPauses pauses each server that has replicas, and then some pairs of servers.
 func (r *rehearsal) tryPauses() {
 	if r.opt.Takeover > 0 && !r.opt.promises(Progress) || r.awaitWrites(nil, r.pauseLimit()).first == 0 {
@@ -26,7 +29,7 @@ func (r *rehearsal) tryPauses() {
 	r.simulator(func() { r.pools = r.findPools() })
 	for i, pool := range r.pools {
 		hasReplicas := len(pool) > 2 || i == 0 && len(pool) > 1
-		if hasReplicas && r.pauseEach(pool) && r.opt.promises(Progress) && r.opt.Quorum == 0 && r.toleratedOf(pool) > 1 {
+		if hasReplicas && !r.pauseThirds(pool) && r.pauseEach(pool) && r.opt.promises(Progress) && r.opt.Quorum == 0 && r.toleratedOf(pool) > 1 {
 			r.pausePairs(pool)
 		}
 	}
@@ -46,6 +49,28 @@ func (r *rehearsal) pauseLimit() time.Duration {
 // stallLimit returns how long the first run waits for writes once it knows a takeover.
 func (r *rehearsal) stallLimit() time.Duration { return timesOf(r.opt, r.lessons, r.lease).within }
 
+// largestSmallPool is up to how many servers the first run can afford to pause each one, and each pair.
+const largestSmallPool = 7
+
+// pauseThirds pauses a large pool in three parts. It reports whether all pieces have done without each part, and have recovered
+// together. Single servers and pairs can then show nothing more.
+func (r *rehearsal) pauseThirds(pool []*kernel.Node) (isEachReplaced bool) {
+	size := (len(pool) + 2) / 3
+	if len(pool) <= largestSmallPool || size > r.toleratedOf(pool) {
+		return false
+	}
+	var takeover time.Duration
+	for victims := range slices.Chunk(pool, size) {
+		seen := r.pause(r.stallLimit(), victims...)
+		if len(seen.stalled) > 0 || seen.showsShards() {
+			return false
+		}
+		takeover = max(takeover, seen.first)
+	}
+	r.lessons.takeover = max(r.lessons.takeover, takeover)
+	return true
+}
+
 // pauseEach reports whether every piece works without any one server of a pool.
 func (r *rehearsal) pauseEach(pool []*kernel.Node) (isEachReplaced bool) {
 	t := &r.lessons.topology
@@ -57,7 +82,7 @@ func (r *rehearsal) pauseEach(pool []*kernel.Node) (isEachReplaced bool) {
 		}
 		isEachReplaced = isEachReplaced && len(seen.stalled) == 0
 		r.lessons.takeover = max(r.lessons.takeover, seen.first)
-		if seen.wasUneven && seen.last > 2*seen.first {
+		if seen.showsShards() {
 			r.lessons.takeover, t.shardTakeover = max(r.lessons.takeover, seen.last), max(t.shardTakeover, seen.last)
 		}
 		if len(seen.stalled) > 0 && r.opt.promises(Progress) && !r.isCopied(seen.stalled[0], victim, pool) {
@@ -71,7 +96,7 @@ func (r *rehearsal) pauseEach(pool []*kernel.Node) (isEachReplaced bool) {
 // pausePairs finds out whether each piece has only some servers of a pool. A pool that survives no pair at all is not excused,
 // because a test must say so with [Options.Quorum].
 func (r *rehearsal) pausePairs(pool []*kernel.Node) {
-	const mostPairs = 21 // of seven servers
+	const mostPairs = largestSmallPool * (largestSmallPool - 1) / 2
 	t := &r.lessons.topology
 	tried, hasWorked, hasStalled := 0, false, false
 	for i, first := range pool {

@@ -67,8 +67,17 @@ func (p *takeoverProbe) run(c *caller, round int) {
 		if !goesOn {
 			return
 		}
-		c.awaitPeerMessage(c.servers[p.server], min(c.times.takeover, c.quiet()-c.now()))
+		p.awaitPeers(c)
 		c.simulator(func() { p.isWaiting = false })
+	}
+}
+
+// awaitPeers waits for a message of a peer. In a large cluster it waits for one message for every four servers, because the
+// votes would use up the reads before the winner takes over. The winner hears from more peers than that before its first commit.
+func (p *takeoverProbe) awaitPeers(c *caller) {
+	deadline := min(c.now()+c.times.takeover, c.quiet())
+	for left := max(len(c.servers)/4, 1); left > 0 && c.now() < deadline; left-- {
+		c.awaitPeerMessage(c.servers[p.server], deadline-c.now())
 	}
 }
 

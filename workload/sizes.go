@@ -118,6 +118,7 @@ func (r *rehearsal) trySizes(o sizable) {
 	var shown capacity
 	most := cmp.Or(r.opt.LargestValue, defaultLargestValue)
 	for size, refused := min(4*smallestLargeValue, most), 0; size > max(shown.largest, smallestLargeValue); {
+		r.client.Sleep(time.Second / 4) // for a rate limit
 		write := o.writeLarge(sized(r.nextID(), size))
 		switch {
 		case r.callAny(0, write).err != nil:
@@ -135,7 +136,6 @@ func (r *rehearsal) trySizes(o sizable) {
 		default:
 			size = 0
 		}
-		r.client.Sleep(time.Second / 4) // for a rate limit
 	}
 	r.lessons.capacities[o.name()] = shown
 }

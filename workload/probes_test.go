@@ -1,0 +1,130 @@
+package workload_test
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/faultline"
+	"github.com/hmdsefi/faultline/history"
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/workload"
+)
+
+// election is a store in which n2 takes over from n1. n2 asks all peers in three rounds, as Raft does for its pre-vote, its
+// vote and its first commit. It has the bug that it serves reads from an empty state during the last round.
+type election struct {
+	servers int
+	state   state
+	round   int // 0 while n1 leads
+	votes   int // in that round
+}
+
+const (
+	commitRound = 3
+	electionAt  = 2200 * time.Millisecond
+)
+
+type (
+	ballot struct{ Round int }
+	vote   struct{ Round int }
+)
+
+type voter struct {
+	kernel.Idle
+	*election
+	node *faultline.Node
+}
+
+func (v *voter) Start() {
+	_ = v.node.Disk().WriteFile("data", []byte("data"), 0o600)
+	if v.node.Name() == "n2" {
+		v.node.AfterFunc(electionAt, func() {
+			if !v.node.Sim().Node("n1").Alive() {
+				v.nextRound()
+			}
+		})
+	}
+}
+
+func (v *voter) nextRound() {
+	v.round, v.votes = v.round+1, 1
+	for peer := 3; peer <= v.servers && v.round <= commitRound; peer++ {
+		v.node.Send(fmt.Sprint("n", peer), ballot{v.round})
+	}
+}
+
+func (v *voter) Receive(from string, msg any) {
+	switch m := msg.(type) {
+	case ballot:
+		const syncTime = 5 * time.Millisecond
+		v.node.AfterFunc(syncTime+time.Duration(v.node.Index())*syncTime/30, func() { v.node.Send(from, vote(m)) })
+	case vote:
+		if m.Round == v.round {
+			v.votes++
+		}
+		if v.votes > v.servers/2 {
+			v.nextRound()
+		}
+	case command:
+		r := v.serve(m)
+		r.ID = m.ID
+		v.node.Send(from, r)
+	}
+}
+
+func (v *voter) serve(c command) reply {
+	switch name := v.node.Name(); {
+	case name == "n1" && v.round == 0, name == "n2" && v.round > commitRound:
+		return v.state.apply(c)
+	case name == "n2" && v.round == commitRound && isRead(c):
+		return reply{}
+	}
+	return reply{Refusal: "no leader"}
+}
+
+func TestProbeMeetsTheTakeover(t *testing.T) {
+	for _, servers := range []int{3, 30} {
+		out, err := faultline.Once(faultline.Options{Duration: 4 * time.Second}, 1, func(w *faultline.World) {
+			e, library := &election{servers: servers, state: newState()}, &store{}
+			w.Servers(servers, func(n *faultline.Node) kernel.Handler { return &voter{election: e, node: n} })
+			workload.Add(w, workload.Options{Takeover: time.Second, Without: workload.Progress}, library.keys())
+			w.Faults(nil)
+			w.Script(fault.Fault{Kind: fault.Kill, Target: fault.Target{Nodes: []string{"n1"}}, At: 2 * time.Second, For: time.Second})
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		isStale := false
+		for op := range out.World.History().All() {
+			isStale = isStale || op.Status == history.OK && op.Invoke.Time > electionAt && op.Invoke.Time < electionAt+25*time.Millisecond
+		}
+		if !isStale || out.Failure == nil {
+			t.Errorf("with %d servers, no read meets the takeover; the run ends with %v", servers, out.Failure)
+		}
+	}
+}
+
+func TestFirstRunPausesManyServersInThirds(t *testing.T) {
+	var seen pauseCounter
+	_, err := faultline.Once(faultline.Options{Duration: 2 * time.Second}, 1, func(w *faultline.World) {
+		workload.Add(w, workload.Options{}, addCallbackFleet(w, blueprint{servers: 12})...)
+		w.Faults(nil)
+		for _, n := range w.Sim().Nodes() {
+			n.Watch(&seen)
+		}
+	})
+	if err != nil || seen.pauses != 12 {
+		t.Errorf("the first run makes %d pauses (%v); want one for each server", seen.pauses, err)
+	}
+}
+
+type pauseCounter struct{ pauses int }
+
+// NodeChanged implements [kernel.Lifecycle].
+func (l *pauseCounter) NodeChanged(_ *kernel.Node, change kernel.Change) {
+	if change == kernel.Resumed {
+		l.pauses++
+	}
+}
