@@ -51,8 +51,11 @@ func (h *Host) ConnectWith(to, service, origin string, o Options) (*Conn, error)
 
 // SetOptions changes the settings of the connection.
 func (c *Conn) SetOptions(o Options) {
-	window := c.window()
+	window, wasFull := c.window(), c.isFull()
 	c.options = o
+	if wasFull && !c.isFull() {
+		c.notify()
+	}
 	if c.state == open && c.alive() && c.window() > window {
 		c.acknowledge()
 	}

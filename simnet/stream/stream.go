@@ -298,8 +298,11 @@ func (c *Conn) Readable() bool { return len(c.in.bytes) > 0 || c.in.ended || c.e
 
 // Writable reports whether [Conn.Write] has room, or an error to return.
 func (c *Conn) Writable() bool {
-	return c.err != 0 || c.out.ends || c.state != dialing && len(c.out.bytes) < c.sendBuffer()
+	return c.err != 0 || c.out.ends || c.state != dialing && !c.isFull()
 }
+
+// isFull reports whether the send buffer has no room.
+func (c *Conn) isFull() bool { return len(c.out.bytes) >= c.sendBuffer() }
 
 // Ended reports whether the other end has finished writing, and all its data has arrived.
 func (c *Conn) Ended() bool { return c.in.ended || c.mishap.ended }

@@ -191,7 +191,7 @@ func (c *Conn) acked(s *segment) {
 	c.progress = c.now()
 	switch {
 	case s.Ack > o.acked && s.Ack <= o.next:
-		n := min(s.Ack-o.acked, uint64(len(o.bytes)))
+		n, wasFull := min(s.Ack-o.acked, uint64(len(o.bytes))), c.isFull()
 		o.bytes = o.bytes[n:] // segments in transit share these bytes, so their memory is not used again
 		o.ended = o.ended || s.Ack-o.acked > n
 		o.acked = s.Ack
@@ -204,7 +204,9 @@ func (c *Conn) acked(s *segment) {
 		if o.acked < o.lost { // all that was sent before the silence may be lost
 			c.emit(o.acked, o.lost)
 		}
-		c.notify()
+		if wasFull || !c.host.linux { // Linux wakes only a writer that may wait
+			c.notify()
+		}
 	case s.Ack == o.acked && s.Window > c.room:
 		c.room = s.Window
 	case s.Ack == o.acked && len(s.Data) == 0 && !s.End && o.next > o.acked:
