@@ -29,7 +29,8 @@ type Options struct {
 	State func(c Call) (string, error)
 
 	// LargestValue is the most bytes that a value of [Keys], [Log], [Queue] or [Stream] has. Only a few values are large, and
-	// none is larger than the first run can write and read. 0 means 2 MiB. With 256 or less, all values are short.
+	// none is larger than the first run can write and read. 0 means 2 MiB, or less if the system keeps copying its values.
+	// With 256 or less, all values are short.
 	LargestValue int
 
 	// Takeover is how long the other servers need to replace a server that has fallen silent. The pace of the

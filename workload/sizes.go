@@ -26,6 +26,7 @@ const (
 	defaultLargestValue = 2 << 20 // above the limits of etcd and NATS, and below that of gRPC
 	mostLargestValue    = 64 << 20
 	longestShortValue   = 64
+	largestCheapValue   = 4 << 10 // even if each call copies it
 )
 
 // sized returns the ID for a value of some size.
@@ -107,6 +108,9 @@ type sizable interface {
 type capacity struct {
 	largest int // value
 	total   int // of all large values; a client may be unable to read more at once
+
+	// These fields say when the system copies all large values, see [upkeep].
+	isCopiedByCalls, isCopiedWhileIdle bool
 }
 
 // trySizes finds the largest value that an object accepts. It comes late in the first run, because a large value can do lasting harm.
@@ -116,6 +120,11 @@ func (r *rehearsal) trySizes(o sizable) {
 	defer func(timeout time.Duration) { r.timeout = timeout }(r.timeout)
 	r.timeout = timesOf(r.opt, r.lessons, r.lease).timeout / 2 // the other runs must be able to read it in time
 	var shown capacity
+	var usual upkeep
+	seeksCopies := r.opt.LargestValue == 0 && !r.hasCallbacks // a callback's message has no bytes
+	if seeksCopies {
+		usual = r.measureUpkeep(o)
+	}
 	most := cmp.Or(r.opt.LargestValue, defaultLargestValue)
 	for size, refused := min(4*smallestLargeValue, most), 0; size > max(shown.largest, smallestLargeValue); {
 		r.client.Sleep(time.Second / 4) // for a rate limit
@@ -124,11 +133,18 @@ func (r *rehearsal) trySizes(o sizable) {
 		case r.callAny(0, write).err != nil:
 			refused = size
 		case o.shows(r, write):
-			shown = capacity{size, shown.total + size}
+			shown.largest, shown.total = size, shown.total+size
 		default: // the value is in the way of all later reads
 			refused = shown.largest + 1
 		}
+		if seeksCopies && shown.total >= telltaleBytes {
+			now := r.measureUpkeep(o)
+			shown.isCopiedByCalls, shown.isCopiedWhileIdle = showsCopies(usual.busy, now.busy), showsCopies(usual.idle, now.idle)
+			seeksCopies = false
+		}
 		switch {
+		case shown.isCopiedWhileIdle: // a run may wait for minutes
+			size = 0
 		case refused == 0:
 			size = min(4*size, most)
 		case shown.total < enoughBytes:
@@ -144,6 +160,9 @@ func (r *rehearsal) trySizes(o sizable) {
 func (c *cluster) enlarge(o sizable, id string, size int) string {
 	shown := c.lessons.capacities[o.name()]
 	size = min(size, shown.largest, shown.total-c.largeBytes[o])
+	if isEarly := c.now() < c.quiet()-2*c.times.takeover; isEarly && shown.isCopiedByCalls { // many calls would follow
+		size = min(size, largestCheapValue)
+	}
 	if size < smallestLargeValue {
 		return id
 	}
@@ -205,13 +224,16 @@ func drawLargeSize(r *rand.Rand, limit int) int {
 
 // remarkOnSize returns the size of an object's largest value, and states it in the summary.
 func (c *cluster) remarkOnSize(o sizable) int {
-	size := c.lessons.capacities[o.name()].largest
+	shown := c.lessons.capacities[o.name()]
+	size := shown.largest
 	text := fmt.Sprintf("the values of %s have up to %s bytes", o.name(), human.Grouped(size))
 	switch {
 	case c.opt.LargestValue > 0 && c.opt.LargestValue <= smallestLargeValue, !c.lessons.isComplete:
 		return 0
 	case size == 0:
 		text = fmt.Sprintf("the values of %s are short, because the first run could not write and read a large one", o.name())
+	case shown.isCopiedWhileIdle:
+		text += ", because idle servers keep copying them; Options.LargestValue allows more"
 	case size < cmp.Or(c.opt.LargestValue, defaultLargestValue):
 		text += ", because the first run could not write and read a larger one"
 	}

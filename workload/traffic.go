@@ -15,6 +15,7 @@ type traffic struct {
 	// waiting has the timers that fire when a server next hears from another server.
 	waiting map[*kernel.Node][]*kernel.Timer
 	focus   *focus // may be nil
+	bytes   uint64 // that have been sent over TCP
 }
 
 // focus counts the messages from one node to some other nodes.
@@ -39,8 +40,14 @@ type segment interface {
 func watchTraffic(network *simnet.Network, servers []*kernel.Node) *traffic {
 	t := &traffic{clients: map[string]bool{}, waiting: map[*kernel.Node][]*kernel.Timer{}}
 	network.Watch(func(n *kernel.Node, op simnet.Operation, when simnet.When, m simnet.Message) {
-		if s, isTCP := m.Content.(segment); isTCP && len(s.Request())+len(s.Response()) == 0 {
-			return
+		if s, isTCP := m.Content.(segment); isTCP {
+			size := len(s.Request()) + len(s.Response())
+			if size == 0 {
+				return
+			}
+			if op == simnet.Sending && when == simnet.After {
+				t.bytes += uint64(size)
+			}
 		}
 		switch isSending, isOver := op == simnet.Sending, when == simnet.After; {
 		case isSending && isOver && !t.clients[m.To]:
