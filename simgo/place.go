@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/hmdsefi/faultline/kernel"
@@ -136,23 +137,25 @@ func (r *Runtime) nameTurns(turns uint64) {
 	}
 	last := door.lastTurns()
 	size := uint64(len(last))
-	var names []string
+	const usual = 8 // so that these lists need no allocation
+	names, times := make([]string, 0, usual), make([]int, 0, usual)
 	var ran []fact.Goroutine
-	times := map[string]int{}
 	for n := max(r.turns, turns-min(turns, size)); n < turns; n++ {
 		turn := last[n%size]
 		name := r.places.of(turn.started)
-		if times[name]++; times[name] == 1 {
-			names = append(names, name)
+		if i := slices.Index(names, name); i >= 0 {
+			times[i]++
+		} else {
+			names, times = append(names, name), append(times, 1)
 		}
 		if g := r.places.goroutine(turn); g.Number != 0 && !slices.Contains(ran, g) {
 			ran = append(ran, g)
 		}
 	}
 	fact.Ran.Add(r.sim, ran)
-	for i, name := range names {
-		if times[name] > 1 {
-			names[i] = fmt.Sprintf("%s ×%d", name, times[name])
+	for i, n := range times {
+		if n > 1 {
+			names[i] += " ×" + strconv.Itoa(n)
 		}
 	}
 	r.sim.Annotate("goroutines", strings.Join(names, ", "))

@@ -86,6 +86,9 @@ func (k Key[T]) Of(r *kernel.Record) (value T, ok bool) {
 	if !ok {
 		return value, false
 	}
+	if p, isPacket := any(&value).(*Packet); isPacket && p.scan(a.Text) {
+		return value, true
+	}
 	decoded := new(T) // only now, because most records lack most facts
 	ok = json.Unmarshal([]byte(a.Text), decoded) == nil
 	return *decoded, ok

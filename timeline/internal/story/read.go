@@ -35,7 +35,7 @@ type reader struct {
 }
 
 func newReader(rn *run) *reader {
-	cur := &cursor{run: rn}
+	cur := &cursor{run: rn, threads: newEventThreads(rn.a.Report.Run.Events)}
 	faults := &faultReader{cursor: cur}
 	disks := &diskReader{cursor: cur, faults: faults}
 	traffic := &trafficReader{cursor: cur, faults: faults, dials: map[route]bool{}}

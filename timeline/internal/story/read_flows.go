@@ -43,6 +43,30 @@ type thread struct {
 	lines     []string       // that have written a packet
 }
 
+// eventThreads has the threads of the latest events. Each event takes the slot of one that is long past.
+type eventThreads []eventThread
+
+type eventThread struct {
+	event uint64
+	thread
+}
+
+// newEventThreads has a slot for each event of a short run.
+func newEventThreads(events uint64) eventThreads {
+	const least, most = 256, 2 * maxEntries
+	return make(eventThreads, min(max(events+1, least), most))
+}
+
+func (ts eventThreads) set(event uint64, t thread) { ts[event%uint64(len(ts))] = eventThread{event, t} }
+
+// get returns the zero thread if the event has no record, or is long past.
+func (ts eventThreads) get(event uint64) thread {
+	if slot := ts[event%uint64(len(ts))]; slot.event == event {
+		return slot.thread
+	}
+	return thread{}
+}
+
 // task identifies a goroutine in a run.
 type task struct {
 	node         string
@@ -65,7 +89,7 @@ type cursor struct {
 	now   thread          // the thread of that event
 	added int             // the number of entries so far
 
-	threads  recent[uint64, thread]
+	threads  eventThreads
 	assigned recent[task, assignment]
 	tasks    recent[int, *flow]               // by their numbers, see fact.Task
 	lists    recent[string, []fact.Goroutine] // see ranIn
