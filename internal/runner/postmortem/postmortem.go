@@ -118,7 +118,9 @@ func (ex *Explainer) Examine(c Case, full *run.Result, f *kernel.Failure) Examin
 			described.PinFile, described.NoReplay = "", true
 		}
 	})
-	contain("giving the check more time", func() { described.Overtime = giveMoreTime(c.Runner, c.Config, full, f) })
+	if ex.paysFor(full) {
+		contain("giving the check more time", func() { described.Overtime = giveMoreTime(c.Runner, c.Config, full, f) })
+	}
 	return Examined{Job: described, Saved: left, Shrunk: small, NotShrunk: note}
 }
 
