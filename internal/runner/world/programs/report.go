@@ -92,13 +92,16 @@ func (p *Set) withheldVariables() (names []string) {
 
 // mergeRefusals joins the refusals that differ only in their node.
 func mergeRefusals(list []gofs.Refusal) (merged []gofs.Refusal) {
+	const mostNodes = 3
+	var nodes [][]string // of each merged refusal
 	for _, r := range list {
 		i := slices.IndexFunc(merged, func(m gofs.Refusal) bool { return m.Call == r.Call && m.What == r.What && m.At == r.At })
 		if i < 0 {
-			merged = append(merged, r)
+			merged, nodes = append(merged, r), append(nodes, []string{r.Node})
 			continue
 		}
-		merged[i].Node += ", " + r.Node
+		nodes[i] = append(nodes[i], r.Node)
+		merged[i].Node = human.List(nodes[i], mostNodes)
 		merged[i].Times += r.Times
 	}
 	return merged
