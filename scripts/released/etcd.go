@@ -15,12 +15,12 @@ var etcdBugs = []bug{
 	},
 	{
 		Name: "etcd-skipped-entry", What: "a member skips an entry after a crash, and differs from the others",
-		Harness: "harness-etcd", Test: "TestCluster", Failure: `"members agree" failed`, Setting: "Defragment:false", Seed: 51,
+		Harness: "harness-etcd", Test: "TestCluster", Failure: `"members agree" failed`, Setting: "Defragment:false", Seed: 120,
 		Module: "go.etcd.io/etcd/server/v3", With: "v3.5.2", Without: "v3.5.3", Clean: "v3.7.4", Together: etcdModules, Unpinned: etcdUnpinned,
 	},
 	{
 		Name: "etcd-defragmentation", What: "a member that crashes while it is defragmented differs from the others",
-		Harness: "harness-etcd", Test: "TestCluster", Failure: `"members agree" failed`, Setting: "Defragment:true", Seed: 97,
+		Harness: "harness-etcd", Test: "TestCluster", Failure: `"members agree" failed`, Setting: "Defragment:true", Seed: 168,
 		Module: "go.etcd.io/etcd/server/v3", With: "v3.5.5", Without: "v3.5.6", Clean: "v3.7.4", Together: etcdModules, Unpinned: etcdUnpinned,
 	},
 	{
