@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/hmdsefi/faultline/check/revision"
@@ -39,7 +40,9 @@ func TestFindsPlantedBugs(t *testing.T) {
 			opt := options()
 			opt.Seeds = 1000 // the search ends at the first seed that finds the bug
 			faultline.ExpectFailure(t, opt, p.check, func(w *faultline.World) {
-				setup(w, p.bugs.config, p.bugs.dial)
+				planted := p.bugs
+				planted.hasRestarted = new(atomic.Bool)
+				setup(w, planted.config, planted.dial)
 				w.Faults(Faults())
 			})
 		})
@@ -53,8 +56,10 @@ type bugs struct {
 	newPort     bool // listen at another port after a restart
 	localReads  bool // read registers from any member, without asking the leader
 	noLock      bool // do not wait for the holder of a lock
-	watchNew    bool // resume a watch with what comes next, unless it is among the first revisions
+	watchNew    bool // resume a watch with what comes next, once a member has restarted
 	forgetLease bool // take a renewal for granted
+
+	hasRestarted *atomic.Bool // some member of this run has
 }
 
 // config returns the configuration of a member, with the bugs.
@@ -64,8 +69,11 @@ func (b bugs) config(s settings, name string) map[string]any {
 	if b.alone && name == "n1" {
 		config["initial-cluster"] = name + "=" + peer(name)
 	}
-	if _, err := os.Stat(dir); b.newPort && err == nil {
-		config["listen-peer-urls"] = "http://0.0.0.0:2381"
+	if _, err := os.Stat(dir); err == nil {
+		b.hasRestarted.Store(true)
+		if b.newPort {
+			config["listen-peer-urls"] = "http://0.0.0.0:2381"
+		}
 	}
 	return config
 }
@@ -108,7 +116,7 @@ type buggyWatcher struct {
 }
 
 func (w buggyWatcher) Watch(ctx context.Context, key string, opts ...clientv3.OpOption) clientv3.WatchChan {
-	if w.watchNew && key == watched && clientv3.OpGet(key, opts...).Rev() > 50 {
+	if w.watchNew && key == watched && w.hasRestarted.Load() {
 		opts = append(opts, clientv3.WithRev(0))
 	}
 	return w.Watcher.Watch(ctx, key, opts...)
