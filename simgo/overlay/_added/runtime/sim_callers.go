@@ -45,30 +45,6 @@ func simOwnerOf(file, function string) simOwner {
 	return simOwnerUser
 }
 
-// simOwners is a cache for simOwnerAt. Only the goroutine that has the turn uses it.
-var simOwners [1 << 14]struct {
-	pc    uint32 // the lower half
-	owner simOwner
-}
-
-// simOwnerAt returns the owner of a return address. Of the functions that are inlined there, the function closest
-// to the user decides.
-func simOwnerAt(pc uintptr) simOwner {
-	slot := &simOwners[(pc>>2^pc>>16)%uintptr(len(simOwners))]
-	if slot.pc == uint32(pc) {
-		return slot.owner
-	}
-	owner := simOwnerClock
-	if fn := findfunc(pc); fn.valid() {
-		for u, uf := newInlineUnwinder(fn, pc-1); uf.valid(); uf = u.next(uf) {
-			file, _ := u.fileLine(uf)
-			owner = max(owner, simOwnerOf(file, u.srcFunc(uf).name()))
-		}
-	}
-	slot.pc, slot.owner = uint32(pc), owner
-	return owner
-}
-
 // simOwnCallers returns the user's frames on the stack. Adapters alone do not count, because all calls pass
 // through them. route is a hash of the frames from the user's innermost line to here.
 func simOwnCallers() (callers simCallers, route uint64) {
@@ -78,8 +54,11 @@ frames:
 		if !found {
 			route = (route ^ uint64(f.pc)) * simDigestFactor
 		}
-		owner := simOwnerAt(f.pc)
-		if owner < simOwnerAdapter {
+		s := simSlotOf(f.pc)
+		if s.pc != uint32(f.pc) { // simSiteAt is too large to be inlined
+			s = simFindSite(f.pc)
+		}
+		if s.owner < simOwnerAdapter {
 			continue
 		}
 		for _, pc := range callers[:n] {
@@ -87,7 +66,7 @@ frames:
 				continue frames
 			}
 		}
-		callers[n], found = f.pc, found || owner == simOwnerUser
+		callers[n], found = f.pc, found || s.owner == simOwnerUser
 		n++
 	}
 	if !found {

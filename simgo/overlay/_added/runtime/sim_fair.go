@@ -74,7 +74,7 @@ type simAccountHolders [2]uint64
 // simHoldersAt returns the holders for the select at pc. They are the same in each build of a program.
 func simHoldersAt(gp *g, pc uintptr, cases int) simAccountHolders {
 	place, at := simPlaceAt(pc) // 0 in the standard library
-	statement := simMix(place, uint64(simFunctionAt(at))<<32|uint64(cases))
+	statement := simMix(place, uint64(simSiteAt(at).function)<<32|uint64(cases))
 	inProcess := simMix(statement, uint64(gp.sim.process))
 	return simAccountHolders{simMix(inProcess, gp.sim.id), inProcess}
 }

@@ -64,7 +64,7 @@ type simLibraryVisits struct {
 // simCall is a call from the code under test into the standard library.
 type simCall struct {
 	from    uintptr // its return address
-	callee  uintptr // the entry of the function that was called
+	callee  uint32  // the entry of the function that was called
 	first   uint32  // a hash of the stack of its first operation
 	visited bool    // it began with an ordinary visit, as sync.Map.Load does
 
@@ -86,8 +86,7 @@ const simDeepestCall = 64
 // address is 0 if there is none. inner is the innermost return address outside of packages runtime and sync,
 // or 0 if the operation is no point of any kind.
 func simFindCall() (call simCall, inner uintptr) {
-	callee := uintptr(simNowhere) // the outermost return address so far that is outside of those packages
-	target := uintptr(0)
+	var callee, target simSite // the outermost so far that is outside of those packages, and the outermost that keeps state
 	f := (*simFrame)(unsafe.Pointer(getfp()))
 	for range simDeepestCall {
 		if !simIsOnStack(unsafe.Pointer(f)) {
@@ -107,20 +106,20 @@ func simFindCall() (call simCall, inner uintptr) {
 			inner = f.pc
 		}
 		if s.role.hasState() {
-			target = f.pc
+			target = *s
 		}
 		if s.program {
-			if s.role == simRoleSimulator || simSiteAt(callee).role == simRoleSimulator {
+			if s.role == simRoleSimulator || callee.role == simRoleSimulator {
 				return simCall{}, 0
 			}
-			call.from, call.callee = f.pc, simCodeAt(callee).entry
-			if target != 0 {
-				call.target, call.targetFirst = simCodeAt(target).target, call.first
+			call.from, call.callee = f.pc, callee.entry
+			if target.role.hasState() {
+				call.target, call.targetFirst = target.target, call.first
 			}
 			return call, inner
 		}
 		if s.place != simPlaceOfCaller {
-			callee = f.pc
+			callee = *s
 		}
 		call.first = call.first*0x9e3779b1 + uint32(f.pc)
 		f = f.caller

@@ -65,12 +65,11 @@ func simLoopOffsets(entries uint64) (entry, directory uint64) {
 // reflect loop for their callers.
 func simProgramLoops() bool {
 	for f := (*simFrame)(unsafe.Pointer(getfp())); simIsOnStack(unsafe.Pointer(f)); f = f.caller {
-		c := simCodeAt(f.pc)
-		if c.keptDraws&simDrewMapOrder != 0 {
+		switch s := simSiteAt(f.pc); {
+		case s.keptDraws&simDrewMapOrder != 0, s.isNowhere():
 			return false
-		}
-		if c.program != 0 {
-			return c.program > simNowhere
+		case s.program:
+			return true
 		}
 	}
 	return false

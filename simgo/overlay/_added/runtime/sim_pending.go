@@ -25,7 +25,7 @@ func (t *timer) simNoteSetting(when int64) {
 		return
 	}
 	for f := (*simFrame)(unsafe.Pointer(getfp())); simIsOnStack(unsafe.Pointer(f)); f = f.caller {
-		if simOwnerAt(f.pc) != simOwnerClock {
+		if simSiteAt(f.pc).owner != simOwnerClock {
 			t.sim.setting = simSetting{length: when - gp.simClock(), pc: f.pc}
 			return
 		}

@@ -124,7 +124,7 @@ func simBeforeLibraryPool() {
 // simNoteMapWrite is called when the function at pc assigns to a map. Only a stall at the goroutine's next visit keeps that
 // write unordered. So simListVisit tells that visit from other visits to the same lines.
 func simNoteMapWrite(pc uintptr) {
-	if gp := getg(); simListsVisits && gp.simCanYield() && simOwnerAt(pc) == simOwnerUser {
+	if gp := getg(); simListsVisits && gp.simCanYield() && simSiteAt(pc).owner == simOwnerUser {
 		gp.simLibraryVisits().mapWrite = pc
 	}
 }

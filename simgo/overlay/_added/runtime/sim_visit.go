@@ -34,7 +34,7 @@ func (v *simVisits) next(gp *g, pc uintptr, bursts uint32) {
 	if v.since != gp.sim.activity.since || v.burst == 0 {
 		*v = simVisits{since: gp.sim.activity.since, burst: simMix(gp.sim.id+uint64(bursts-simBursts), simCount(gp, bursts))}
 	}
-	function, count := simFunctionAt(pc), &v.others
+	function, count := simSiteAt(pc).function, &v.others
 	for i := range uint32(simVisitProbes) {
 		if c := &v.counts[(function+i)%uint32(len(v.counts))]; c.function == function || c.count == 0 {
 			c.function, count = function, &c.count
