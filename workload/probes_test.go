@@ -2,12 +2,12 @@ package workload_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
-	"github.com/hmdsefi/faultline/history"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/workload"
 )
@@ -17,8 +17,9 @@ import (
 type election struct {
 	servers int
 	state   state
-	round   int // 0 while n1 leads
-	votes   int // in that round
+	round   int  // 0 while n1 leads
+	votes   int  // in that round
+	isMet   bool // a probe has read during the last round
 }
 
 const (
@@ -58,8 +59,8 @@ func (v *voter) nextRound() {
 func (v *voter) Receive(from string, msg any) {
 	switch m := msg.(type) {
 	case ballot:
-		const syncTime = 5 * time.Millisecond
-		v.node.AfterFunc(syncTime+time.Duration(v.node.Index())*syncTime/30, func() { v.node.Send(from, vote(m)) })
+		const spacing = 10 * time.Millisecond // longer than a read, so that a probe could read after each vote
+		v.node.AfterFunc(time.Duration(v.node.Index())*spacing, func() { v.node.Send(from, vote(m)) })
 	case vote:
 		if m.Round == v.round {
 			v.votes++
@@ -68,6 +69,7 @@ func (v *voter) Receive(from string, msg any) {
 			v.nextRound()
 		}
 	case command:
+		v.isMet = v.isMet || v.round == commitRound && isRead(m) && strings.HasPrefix(from, "probe-n2-")
 		r := v.serve(m)
 		r.ID = m.ID
 		v.node.Send(from, r)
@@ -86,22 +88,19 @@ func (v *voter) serve(c command) reply {
 
 func TestProbeMeetsTheTakeover(t *testing.T) {
 	for _, servers := range []int{3, 30} {
+		var e *election
 		out, err := faultline.Once(faultline.Options{Duration: 4 * time.Second}, 1, func(w *faultline.World) {
-			e, library := &election{servers: servers, state: newState()}, &store{}
+			e = &election{servers: servers, state: newState()}
 			w.Servers(servers, func(n *faultline.Node) kernel.Handler { return &voter{election: e, node: n} })
-			workload.Add(w, workload.Options{Takeover: time.Second, Without: workload.Progress}, library.keys())
+			workload.Add(w, workload.Options{Takeover: time.Second, Without: workload.Progress}, new(store).keys())
 			w.Faults(nil)
 			w.Script(fault.Fault{Kind: fault.Kill, Target: fault.Target{Nodes: []string{"n1"}}, At: 2 * time.Second, For: time.Second})
 		})
 		if err != nil {
 			t.Fatal(err)
 		}
-		isStale := false
-		for op := range out.World.History().All() {
-			isStale = isStale || op.Status == history.OK && op.Invoke.Time > electionAt && op.Invoke.Time < electionAt+25*time.Millisecond
-		}
-		if !isStale || out.Failure == nil {
-			t.Errorf("with %d servers, no read meets the takeover; the run ends with %v", servers, out.Failure)
+		if !e.isMet || out.Failure == nil {
+			t.Errorf("with %d servers, no probe meets the takeover, or the run passes: %v", servers, out.Failure)
 		}
 	}
 }
