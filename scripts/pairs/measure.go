@@ -62,7 +62,7 @@ func (b *bench) build(jobs []job) error {
 		case j.method == gated:
 			err = b.prepareSuite(j)
 		case j.method == searched:
-			err = b.prepareScenario(j)
+			err = b.prepareSearch(j)
 		case slices.Contains(built, binary):
 		case j.simulated:
 			built = append(built, binary)
@@ -122,7 +122,7 @@ func (b *bench) runOnce(j job, results samples) error {
 		return b.runSuite(j, results)
 	}
 	if j.method == searched {
-		return b.runScenario(j, results)
+		return b.runSearch(j, results)
 	}
 	if _, err := os.Stat(b.binary(j)); err != nil {
 		return nil // the table names the rows without a benchmark

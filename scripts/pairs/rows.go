@@ -7,8 +7,9 @@ const (
 	realTime    metric = "ns/op"
 	cpuTime     metric = "cpu-ns/op" // of all threads and child processes: it holds on a busy machine
 	allocations metric = "allocs/op"
-	liveBytes   metric = "live-B" // heap in use after the run
-	peakBytes   metric = "peak-B" // most resident memory of the process
+	liveBytes   metric = "live-B"       // heap in use after the run
+	peakBytes   metric = "peak-B"       // most resident memory of the process
+	firstRun    metric = "first-cpu-ns" // of the first run of a workload
 
 	// CPU time in a profile. The base of both is all of its time.
 	inSimulator metric = "simulator-ms"
@@ -24,7 +25,7 @@ const (
 	profiled               // a test of ordinary programs runs with a CPU profile
 	edited                 // a copy of the package is edited and tested, see editLoop
 	gated                  // faultline test and go test run a suite, see runSuite
-	searched               // a scenario runs with this library and with an earlier one, see runScenario
+	searched               // a test of a module of its own runs a search on each side, see runSearch
 )
 
 // job is one measurement. Several rows can read its numbers.
@@ -34,8 +35,16 @@ type job struct {
 	simulated bool   // it needs the simulated runtime
 	method    method
 	work      string // go test's -benchtime; for a profile, the number of seeds
-	test      string // that is profiled or edited
+	test      string // that is profiled or edited, or the pattern of a search
 	rounds    int    // how often it runs; the median counts
+
+	ours, base side // of a search
+}
+
+// side says how one side of a search runs.
+type side struct {
+	commit string // of the library; empty for the workspace
+	env    string // variables, with spaces between them
 }
 
 // row is one line of the table: ours divided by base, in one metric of a job. Less is better.
@@ -83,14 +92,29 @@ func server(name, pkg, test, seeds string) job {
 	return job{name: name, pkg: pkg, simulated: true, method: profiled, work: seeds, test: test, rounds: 1}
 }
 
+// The commits that searches are compared with.
+const (
+	scenarioBaseline = "897134ff"
+	clusterBaseline  = "fbe7bebd"
+)
+
+// failovers is the search of failovers in the store of the tutorial.
+func failovers(name string, ours, base side) job {
+	const common = " FAULTLINE_BUDGET=10s FAULTLINE_CHECK_DETERMINISM=0"
+	ours.env, base.env = ours.env+common, base.env+common
+	return job{name: name, pkg: "scripts/pairs/testdata/cluster", method: searched, test: "/failovers", rounds: 1, ours: ours, base: base}
+}
+
 // The jobs of several rows.
 var (
-	etcd        = server("etcd", "harness-etcd", "TestCluster", "30")
-	nats        = server("nats", "harness-nats", "TestCluster", "80")
-	longRun     = programs("long-run", apart, "1x", 2)
-	suite       = job{name: "suite", pkg: "scripts/pairs/testdata/suite", method: gated, rounds: 3}
-	longFailure = programs("failure-long", together, "1x", 1)
-	raftCost    = pair("raft-cpu", raft, "20x", 5)
+	manyServers  = failovers("many-servers", side{env: "SERVERS=30 RUNS=15"}, side{env: "SERVERS=3 RUNS=15"})
+	failoverCost = failovers("failover-cpu", side{env: "SERVERS=3"}, side{env: "SERVERS=3", commit: clusterBaseline})
+	etcd         = server("etcd", "harness-etcd", "TestCluster", "30")
+	nats         = server("nats", "harness-nats", "TestCluster", "80")
+	longRun      = programs("long-run", apart, "1x", 2)
+	suite        = job{name: "suite", pkg: "scripts/pairs/testdata/suite", method: gated, rounds: 3}
+	longFailure  = programs("failure-long", together, "1x", 1)
+	raftCost     = pair("raft-cpu", raft, "20x", 5)
 )
 
 // rows is the table that the performance of the repository is held to. A gate refuses a regression.
@@ -135,8 +159,13 @@ var rows = []row{
 	{"file-memory", programs("file-memory", together, "1x", 1), peakBytes, 2.5, 1.1, "peak memory / the 320 MB in simulated files"},
 	{"log-capture", programs("log-capture", together, "60x", 1), cpuTime, 1.03, 1.01, "CPU of a passing seed that logs each request / with the lines dropped in the program"},
 	{"edit-loop", job{name: "edit-loop", pkg: accounts, method: edited, test: "TestAccounts", rounds: 3}, cpuTime, 2.2, 1.5, "CPU from a one-line edit to the verdict of one seed / plain go test"},
-	{"scenario-sites", job{name: "scenario-sites", pkg: "scripts/pairs/testdata/members", method: searched, rounds: 3}, cpuTime, 1.75, 1,
-		"CPU of the same faults at all call sites of a scenario with PostgreSQL / at " + scenarioBaseline},
+	{"scenario-sites", job{
+		name: "scenario-sites", pkg: "scripts/pairs/testdata/members", method: searched, test: "/call_sites", rounds: 3,
+		base: side{commit: scenarioBaseline},
+	}, cpuTime, 1.75, 1, "CPU of the same faults at all call sites of a scenario with PostgreSQL / at " + scenarioBaseline},
+	{"failover-cpu", failoverCost, cpuTime, 1.2, 0.5, "CPU of a run of the failovers in the store of the tutorial / at " + clusterBaseline},
+	{"many-servers", manyServers, cpuTime, 28, 15, "CPU of the first 15 such runs with 30 servers / with 3"},
+	{"many-first-run", manyServers, firstRun, 20, 10, "the same for the first run of the workload"},
 	{"suite-cpu", suite, cpuTime, 20, 2, "CPU of faultline test -race on 100 small tests / go test -race -count=1"},
 	{"suite-time", suite, realTime, 3, 1, "the same in real time"},
 	{"workers-cpu", programs("workers-cpu", together, "1x", 1), cpuTime, 1.053, 1, "CPU per seed with two workers / with two independent processes"},
