@@ -126,7 +126,10 @@ func (c *coverage) account() report.Account {
 // result is like "41 of 312 failovers in 66 runs, with outages of up to 14.2s".
 func (c *coverage) result() string {
 	tried, all := c.counts(anySituation)
-	if all == 0 {
+	switch {
+	case all == 0 && c.failed > 0:
+		return fmt.Sprintf("the first failovers in %s, %d failed", human.Plural(c.made, "run"), c.failed)
+	case all == 0:
 		return fmt.Sprintf("no failover was tried (%s prepared the search)", human.Plural(c.made, "run"))
 	}
 	text := human.Plural(all, "failover")
