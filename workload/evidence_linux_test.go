@@ -108,8 +108,16 @@ func (d *diary) put(w http.ResponseWriter, r *http.Request) {
 	if d.Values[r.PathValue("key")] = value; !d.has("confirms-early") || r.PathValue("key") == "k0" {
 		d.save()
 	}
+	if d.has("silently") {
+		done := make(chan struct{})
+		go finish(done) // hands off
+		<-done
+		return
+	}
 	w.WriteHeader(http.StatusOK) // confirms
 }
+
+func finish(done chan<- struct{}) { close(done) }
 
 func (d *diary) get(w http.ResponseWriter, r *http.Request) {
 	d.mu.Lock()
@@ -192,6 +200,7 @@ func TestFailureNamesItsCause(t *testing.T) {
 			`confirmed put\(.*z\), when it was on no disk \(` + lineWith(t, "confirms"),
 			`1  (lost write|stale read) +` + lineWith(t, "confirms") + ` +Keys: .*: confirmed before`,
 		}},
+		{bugs: "confirms-early silently", says: []string{`when it was on no disk \(` + lineWith(t, "hands off")}},
 		{bugs: "forgets-keys", says: []string{
 			`when it was synced on 1 of 1 disk`,
 			`n1 started again, and read state\n`,

@@ -86,7 +86,7 @@ func simNoteCallers() simCallers {
 		return simCallers{}
 	}
 	if own, _ := simOwnCallers(); own[0] != 0 {
-		gp.sim.callers = own
+		gp.sim.callers, gp.sim.lastOwn = own, own
 	}
 	return gp.sim.callers
 }
@@ -117,6 +117,19 @@ func simNewJob() simJob { return simJob{simNoteCallers(), getg().simWho(), getg(
 func simWorkFor(job simJob) {
 	gp := getg()
 	gp.sim.callers, gp.sim.actsFor, gp.sim.task = job.callers, job.goroutine, job.task
+}
+
+// simEndHandler is called when an HTTP handler has returned. If it has not responded, its response belongs to the line at
+// which it was last seen, or else to the line that has started the server. The goroutine's callers may be those of an earlier
+// request, or of a goroutine that has woken it.
+//
+//go:linkname simEndHandler
+func simEndHandler(hasResponded bool) {
+	gp := getg()
+	if !hasResponded {
+		gp.sim.callers = gp.sim.lastOwn
+	}
+	gp.sim.lastOwn = gp.sim.startedFor
 }
 
 // simRequestLine returns the line of the program that is making an HTTP request, or 0.
@@ -161,7 +174,9 @@ func simHandOver(to *g) {
 //
 //go:linkname simCallersHook
 var simCallersHook = func() (own simCallers, route uint64, worksFor *simCallers) {
-	own, route = simOwnCallers()
+	if own, route = simOwnCallers(); own[0] != 0 {
+		getg().sim.lastOwn = own
+	}
 	return own, route, &getg().sim.callers
 }
 

@@ -62,6 +62,8 @@ type simGoroutine struct {
 	frozen          bool                     // until the simulation has ended
 	inRuntime       bool                     // it waits for something of the runtime
 	callers         simCallers               // that it works for, see sim_callers.go
+	lastOwn         simCallers               // the latest callers that were on its own stack
+	startedFor      simCallers               // its first callers
 	actsFor         simWho                   // the author of the latest job that it was given, see simActor
 	request         uintptr                  // see simReadFor
 	firstGo         uintptr                  // see simFirstGoStatement

@@ -19,6 +19,9 @@ func simNewJob() simJob
 //go:linkname simWorkFor runtime.simWorkFor
 func simWorkFor(simJob)
 
+//go:linkname simEndHandler runtime.simEndHandler
+func simEndHandler(hasResponded bool)
+
 //go:linkname simRequestLine runtime.simRequestLine
 func simRequestLine() uintptr
 
