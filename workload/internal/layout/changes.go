@@ -55,7 +55,8 @@ func Records(body io.Reader, isEventStream bool, f func(record string)) error {
 			return err
 		}
 		if closing == "" && strings.TrimSpace(line) == "{" {
-			closing = line[:strings.Index(line, "{")] + "}"
+			indent, _, _ := strings.Cut(line, "{")
+			closing = indent + "}"
 		}
 		record.WriteString(line)
 		isWhole := line != "" && strings.HasPrefix(line, closing)
