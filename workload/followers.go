@@ -29,6 +29,10 @@ func (o *outages) isIdleFollower(server int) bool {
 	return o.isFollower(server) && o.hasWritten && o.now()-o.confirmedAt < o.times.takeover
 }
 
+// busiestCluster is the number of servers beyond which a cluster gets no more calls. Each write goes to all servers, so
+// the cost of a run would grow with the square of their number.
+const busiestCluster = 5
+
 // slowdownAt returns by which factor the client of a server slows down. During an election, all followers together get
 // the calls of two servers. Otherwise they get a quarter of the calls of one server.
 func (o *outages) slowdownAt(server int) int64 {
@@ -38,6 +42,8 @@ func (o *outages) slowdownAt(server int) int64 {
 		return max(4*followers, 1)
 	case o.isFollower(server):
 		return max(followers/2, 1)
+	case !o.away[server]:
+		return max(int64(len(o.servers))/busiestCluster, 1)
 	}
 	return 1
 }
