@@ -156,7 +156,8 @@ func writeCheck(b *strings.Builder, j Job, f *kernel.Failure, hasWaited bool, sm
 
 // callLines returns the operations that contradict each other. If they are no write and a response, the checker's words say more.
 func callLines(f run.Fate) (lines []string) {
-	const most, mostOfChecker, longest = 4, 8, 140
+	// A cycle of six transactions has 13 lines.
+	const most, mostOfChecker, longest = 4, 13, 140
 	if (f.Damage == finding.Outage || f.Damage == finding.Divergence) && len(f.Others) > 0 { // the steps have them
 		return nil
 	}
@@ -164,7 +165,10 @@ func callLines(f run.Fate) (lines []string) {
 		for _, line := range strings.Split(f.Message, "\n")[1:] {
 			lines = append(lines, human.Shorten(line, 2*longest))
 		}
-		return lines[:min(len(lines), mostOfChecker)]
+		if len(lines) > mostOfChecker {
+			return append(lines[:mostOfChecker-1], fmt.Sprintf("… and %d more lines", len(lines)-mostOfChecker+1))
+		}
+		return lines
 	}
 	calls := f.Calls()
 	calls = calls[:min(len(calls), most)]
