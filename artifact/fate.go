@@ -55,7 +55,7 @@ const (
 	ValueWritten  SightingKind = "written"  // the disk has its first copy
 	ValueSynced   SightingKind = "synced"   // a copy would survive a power loss
 	ValueRemoved  SightingKind = "removed"  // the program has removed or overwritten the disk's last copy
-	ValueLost     SightingKind = "lost"     // a crash has taken the disk's last copy
+	ValueLost     SightingKind = "lost"     // a crash or another fault has taken the disk's last copy
 )
 
 // Lines returns the steps as a table, and then the notes.

@@ -121,7 +121,7 @@ func TestSystemsInMemory(t *testing.T) {
 }
 
 func TestFrequentGapHidesNoOtherGap(t *testing.T) {
-	wantStory(t, `(?s)misses a delete.*misses a change: n\d delivered \S+ at position \d+ to subscriber`, func(w *faultline.World) {
+	wantStory(t, `(?s)misses a delete.*misses a change: n\d skipped \S+ and delivered \S+ at position \d+ to subscriber`, func(w *faultline.World) {
 		s := addFronts(w, func(f *front, c command) reply {
 			r := f.apply(c)
 			r.Changes = slices.DeleteFunc(r.Changes, func(change workload.Change) bool {

@@ -15,7 +15,7 @@ const (
 	Unsynced   Fate = "confirmed before any disk had synced it"
 	Minority   Fate = "confirmed before a majority had it"
 	Removed    Fate = "the server has removed it from its disk"
-	Destroyed  Fate = "a crash has taken it from the disk"
+	Destroyed  Fate = "a fault has taken it from the disk"
 	Withheld   Fate = "the server has it, and responds without it"
 	Forgotten  Fate = "the server has received it before a restart, and responds without it"
 	Unreceived Fate = "it has not reached the server"

@@ -98,7 +98,7 @@ func (q *inquiry) judgeResponse() {
 		q.wrong.from, q.wrong.moment = w.Node, moment{time: kernel.Time(w.Return.Time), event: w.Return.Event, order: q.moments}
 	}
 	server := q.wrong.from
-	q.Summary.Headline = fmt.Sprintf("%s: %s %s at %v", q.Harm, server, responded(w), rounded(q.wrong.time))
+	q.Summary.Headline = fmt.Sprintf("%s: %s %s at %v", q.Harm, server, q.respondedWrongly(), rounded(q.wrong.time))
 	if place := placeOf(q.wrong.code); place != "" {
 		q.Summary.Headline += " (" + place + ")"
 	}
@@ -123,7 +123,7 @@ func (q *inquiry) judgeResponse() {
 	q.Cause.Response = placeOf(q.wrong.code)
 	q.blame(finding.Responds, q.wrong.code)
 	q.mention(finding.Confirms, q.confirmed.code)
-	q.tell(q.wrong.moment, q.wrong.code, "%s %s%s%s", server, state, responded(w), q.wrong.detour())
+	q.tell(q.wrong.moment, q.wrong.code, "%s %s%s%s", server, state, q.respondedWrongly(), q.wrong.detour())
 	q.tellOthers()
 	q.noteBlindSpots()
 }

@@ -4,7 +4,9 @@ import (
 	"testing"
 
 	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/history"
 	"github.com/hmdsefi/faultline/internal/finding"
+	"github.com/hmdsefi/faultline/internal/runner/run"
 )
 
 func TestMajorityIsOfMembers(t *testing.T) {
@@ -27,6 +29,30 @@ func TestMajorityIsOfMembers(t *testing.T) {
 		q.confirmed.from, q.confirmed.order = "n1", 1
 		if got := q.earlyConfirmation(&v); got != c.want {
 			t.Errorf("%s: the fate is %q, want %q", c.name, got, c.want)
+		}
+	}
+}
+
+func TestFailedCallGetsNoResponseOfAnotherCall(t *testing.T) {
+	own, other := channel{from: "n1", to: "c"}, channel{from: "n2", to: "c"}
+	for _, c := range []struct {
+		name             string
+		sentOn           channel
+		isTimedOut, want bool
+	}{
+		{name: "an error", sentOn: own, want: true},
+		{name: "a timeout", sentOn: own, isTimedOut: true},
+		{name: "another connection", sentOn: other},
+	} {
+		call := run.Call{Operation: &history.Operation{Process: "c", Status: history.Unknown}, Node: "n1", IsTimedOut: c.isTimedOut}
+		call.Return.Event = 9
+		w := wire{
+			sends:    []send{{moment: moment{event: 1, order: 1}, channel: c.sentOn}},
+			reads:    []read{{moment{event: 2, order: 2}, c.sentOn}},
+			requests: map[int]channel{call.ID: {from: "c", to: "n1"}},
+		}
+		if _, ok := w.responseTo(&call); ok != c.want {
+			t.Errorf("%s: the call has a response: %v, want %v", c.name, ok, c.want)
 		}
 	}
 }

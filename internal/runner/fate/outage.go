@@ -60,7 +60,7 @@ func (q *inquiry) tellOnset() {
 func (q *inquiry) judgeRefusals(failed []run.Call) (what string) {
 	var refusals []refusal
 	for _, c := range failed {
-		if r, ok := q.wire.responseTo(&c); ok && !c.IsTimedOut {
+		if r, ok := q.wire.responseTo(&c); ok {
 			refusals = append(refusals, refusal{r, &c})
 		}
 	}
@@ -83,7 +83,7 @@ type refusal struct {
 func (q *inquiry) tellFailedCalls() {
 	for _, c := range q.Others {
 		r, ok := q.wire.responseTo(&c)
-		if !ok || c.IsTimedOut {
+		if !ok {
 			q.tell(moment{time: kernel.Time(c.Return.Time)}, nil, "%s did not respond to %s; the client got %s", c.Node, c.Text, outcomeOf(&c))
 			continue
 		}

@@ -31,6 +31,14 @@ func responded(c *run.Call) string {
 	return fmt.Sprintf("responded to %s with %s", c.Text, outcomeOf(c))
 }
 
+// respondedWrongly is [responded] for the witness. A delivery is right in itself, so it also names the change that it has passed over.
+func (q *inquiry) respondedWrongly() string {
+	if q.Witness.IsDelivery && q.valueOf(q.Missed) != nil {
+		return "skipped " + q.Missed.Value + " and " + responded(q.Witness)
+	}
+	return responded(q.Witness)
+}
+
 // detour names the server that has passed a response on, if there is one.
 func (r response) detour() string {
 	if r.via == "" {
@@ -45,12 +53,16 @@ func (q *inquiry) tellConfirmation() { q.confirmed = q.tellWrite(q.Missed, q.val
 func (q *inquiry) tellWrite(write *run.Call, v *value) response {
 	r, ok := q.wire.responseTo(write)
 	if !ok || write.Status != history.OK {
-		began := moment{time: kernel.Time(write.Invoke.Time)}
-		q.tell(began, nil, "%s sent %s to %s, and got %s", write.Process, write.Text, write.Node, outcomeOf(write))
+		q.tellRequest(write)
 		return response{}
 	}
 	q.tell(r.moment, r.code, "%s confirmed %s%s%s", r.from, write.Text, r.detour(), q.describeCopies(v, r.moment))
 	return r
+}
+
+// tellRequest tells a call as its client has seen it.
+func (q *inquiry) tellRequest(c *run.Call) {
+	q.tell(moment{time: kernel.Time(c.Invoke.Time)}, nil, "%s sent %s to %s, and got %s", c.Process, c.Text, c.Node, outcomeOf(c))
 }
 
 // describeCopies is like ", when it was synced on 2 of 3 disks". v may be nil.
@@ -78,7 +90,7 @@ func (q *inquiry) tellRemoval(v *value, gone sighting) {
 		left = "that was the last copy"
 	}
 	if gone.kind == artifact.ValueLost {
-		q.tell(gone.moment, nil, "%s lost the value from %s in a crash; %s", gone.node, gone.file, left)
+		q.tell(gone.moment, nil, "%s lost the value from %s through a fault; %s", gone.node, gone.file, left)
 	} else {
 		q.tell(gone.moment, gone.code, "%s removed the value from %s; %s", gone.node, gone.file, left)
 	}
@@ -116,6 +128,8 @@ func (q *inquiry) tellOthers() {
 	for _, c := range q.Others[:min(len(q.Others), most)] {
 		if r, ok := q.wire.responseTo(&c); ok {
 			q.tell(r.moment, r.code, "%s %s%s", r.from, responded(&c), r.detour())
+		} else if c.Status == history.Unknown {
+			q.tellRequest(&c)
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/history"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
@@ -244,7 +245,7 @@ type response struct {
 func (w *wire) responseTo(call *run.Call) (r response, ok bool) {
 	during := slices.DeleteFunc(slices.Clone(w.sends), func(s send) bool { return !isDuring(call, s.event) })
 	candidates := slices.DeleteFunc(slices.Clone(during), func(s send) bool {
-		return s.to != call.Process || w.lastRead(s, call.Return.Event) == 0
+		return s.to != call.Process || w.lastRead(s, call.Return.Event) == 0 || !w.mayAnswer(s, call)
 	})
 	if ok = len(candidates) > 0; ok {
 		r.send = slices.MaxFunc(candidates, func(a, b send) int { return slices.Compare(w.likelihood(a, call), w.likelihood(b, call)) })
@@ -253,6 +254,21 @@ func (w *wire) responseTo(call *run.Call) (r response, ok bool) {
 		return response{original, r.from}, true
 	}
 	return r, ok
+}
+
+// mayAnswer reports whether a send can be the response to a call. A call that has failed may have had none, while its
+// client got the responses to other calls.
+func (w *wire) mayAnswer(s send, call *run.Call) bool {
+	if call.Status == history.OK {
+		return true
+	}
+	_, isRequestKnown := w.requests[call.ID]
+	return !call.IsTimedOut && (!isRequestKnown || w.hasCarried(s, call))
+}
+
+// hasCarried reports whether a send uses the connection of a call's request.
+func (w *wire) hasCarried(s send, call *run.Call) bool {
+	return w.requests[call.ID] == channel{s.connection, s.to, s.from}
 }
 
 // lastRead returns the order of the last read from the channel of a send, between that send and some event. It is 0 without one.
@@ -270,8 +286,7 @@ func (w *wire) likelihood(s send, call *run.Call) []int {
 		}
 		return 0
 	}
-	hasCarriedCall := w.requests[call.ID] == channel{s.connection, s.to, s.from}
-	return []int{score(hasCarriedCall), score(s.from == call.Node), w.lastRead(s, call.Return.Event), score(isUsers(s.code)), s.order}
+	return []int{score(w.hasCarried(s, call)), score(s.from == call.Node), w.lastRead(s, call.Return.Event), score(isUsers(s.code)), s.order}
 }
 
 // relays reports whether a response repeats the response of another server, which the same function has asked for.

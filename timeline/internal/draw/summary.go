@@ -107,7 +107,7 @@ func sightingText(s artifact.Sighting) string {
 	case artifact.ValueRemoved:
 		text = fmt.Sprintf("%s removed its last copy, from %s", s.Node, s.File)
 	case artifact.ValueLost:
-		text = fmt.Sprintf("%s lost its last copy in a crash, from %s", s.Node, s.File)
+		text = fmt.Sprintf("%s lost its last copy through a fault, from %s", s.Node, s.File)
 	}
 	if s.Place != "" {
 		text += " (" + s.Place + ")"
