@@ -31,6 +31,7 @@ func writeTestSummary(w io.Writer, request *existing.Request, result *existing.R
 	writeOld(w, result.Outcomes, request.Since)
 	writeAccepted(w, result.Outcomes)
 	writeStale(w, result.Stale, request.Accept)
+	writeUnmet(w, result.Unmet)
 	causes := causesOf(result.Outcomes)
 	writeCauses(w, slices.DeleteFunc(slices.Clone(causes), func(c *cause) bool { return c.review != nil }))
 	for _, o := range result.Outcomes {
@@ -202,6 +203,17 @@ func writeStale(w io.Writer, stale []accepted.Entry, removed bool) {
 	for _, e := range stale {
 		writeLine(w, "  %v", e)
 	}
+}
+
+func writeUnmet(w io.Writer, unmet []accepted.Entry) {
+	if len(unmet) == 0 {
+		return
+	}
+	writeLine(w, "faultline: these entries of %s have covered nothing; if their bugs are fixed, delete their lines:", accepted.FileName)
+	for _, e := range unmet {
+		writeLine(w, "  %v", e)
+	}
+	writeLine(w, "faultline: --accept removes such entries only if you set no budget, no number of seeds and no FAULTLINE_SITES")
 }
 
 func writeAdviceOnAccepting(w io.Writer, causes []*cause, accepting bool) {

@@ -65,6 +65,8 @@ func (r *Result) updateAccepted(request *Request, module, dir string, runs []*pa
 		case len(current) == 0 || packageIsGone(e.Package, module, dir):
 			r.Stale = append(r.Stale, e)
 			continue
+		case e.Class == finding.OfRun && len(request.withUsualSize().currentForm(e, runs)) == 0:
+			r.Unmet = append(r.Unmet, e)
 		}
 		entries = append(entries, current...)
 	}
@@ -204,6 +206,14 @@ func (r *Request) isStaleInSweeps(e accepted.Entry, p *packageRun) bool {
 	mayHaveIt := func(s *protocol.SweepFailures) bool { return !s.Complete || slices.Contains(s.Met, e.Signature) }
 	isUsual := r.looksFor(e.Class) && r.setting("SITES")+r.setting("BUDGET") == "" && !strings.Contains(r.Run+r.Skip, "/")
 	return isUsual && len(own) > 0 && !slices.ContainsFunc(own, mayHaveIt) && !p.searchHasMet(e)
+}
+
+// withUsualSize returns the request without the settings that make a search longer or shorter. An entry does not say with
+// which of them it was accepted, so they keep it from being stale.
+func (r *Request) withUsualSize() *Request {
+	usual := *r
+	usual.Settings = slices.Concat(r.Settings, []string{"FAULTLINE_BUDGET=", "FAULTLINE_SEEDS=", "FAULTLINE_SITES="})
+	return &usual
 }
 
 // hasLookedFor reports whether a run has searched all tests that an entry can cover, and as usual.

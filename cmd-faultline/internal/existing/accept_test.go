@@ -158,3 +158,42 @@ func TestAcceptRewritesABroadEntry(t *testing.T) {
 		t.Errorf("the entries are %v, and %v are stale (%v); want %v", file.Entries, result.Stale, err, want)
 	}
 }
+
+// A search of another size cannot tell that a bug is fixed. It keeps the entry, but not in silence.
+func TestEntryThatHasCoveredNothing(t *testing.T) {
+	const met, unmet = `TestA | trigger: kill | outage "a"`, `TestA | trigger: kill | outage "b"`
+	entry := func(signature string) accepted.Entry {
+		return accepted.Entry{Package: "m", Test: "TestA", Class: finding.OfRun, Signature: signature}
+	}
+	for _, c := range []struct {
+		settings     string
+		isComplete   bool
+		stale, unmet int
+	}{
+		{"", true, 1, 0},
+		{"FAULTLINE_BUDGET=10s", true, 0, 1},
+		{"FAULTLINE_SEEDS=5", true, 0, 1},
+		{"FAULTLINE_SITES=all", true, 0, 1},
+		{"FAULTLINE_BUDGET=10s", false, 0, 0},
+		{"FAULTLINE_BUDGET=10s FAULTLINE_SEED=1", true, 0, 0},
+	} {
+		dir := t.TempDir()
+		if err := accepted.Write(dir, accepted.File{Entries: []accepted.Entry{entry(met), entry(unmet)}}); err != nil {
+			t.Fatal(err)
+		}
+		p := &packageRun{
+			listing: &protocol.Listing{All: []string{"TestA"}},
+			sweeps:  []*protocol.SweepFailures{{Test: "TestA", Met: []string{met}, Complete: c.isComplete}},
+		}
+		p.ImportPath, p.Module.Dir = "m", dir
+		var result Result
+		request := &Request{Accept: true, Settings: strings.Fields("FAULTLINE_BUDGET= " + c.settings)}
+		if err := result.updateAccepted(request, "m", dir, []*packageRun{p}); err != nil {
+			t.Fatal(err)
+		}
+		isKept := strings.Contains(acceptedText(t, dir), unmet)
+		if len(result.Stale) != c.stale || len(result.Unmet) != c.unmet || isKept != (c.stale == 0) {
+			t.Errorf("%+v: %v are stale, and %v are unmet; the entry is kept: %v", c, result.Stale, result.Unmet, isKept)
+		}
+	}
+}

@@ -29,6 +29,7 @@ type Result struct {
 	Stopped  bool               // the run has not come to its end
 	Missing  []string           // says which tests and packages have no outcome
 	Stale    []accepted.Entry   // accepted failures that no longer occur
+	Unmet    []accepted.Entry   // accepted failures that have not occurred, but that a search of the usual size may find
 	Added    []accepted.Entry   // the entries that --accept has added
 	Written  []string           // the files of accepted failures that were changed
 
