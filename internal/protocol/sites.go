@@ -19,6 +19,8 @@ type Sites struct {
 	Left   int    `json:"left"`   // runs that are known to be needed; they can reveal more sites
 	Missed int    `json:"missed"` // runs whose fault did not fire
 	Sites  []Site `json:"-"`
+
+	IsBlocked bool `json:"-"` // the latest run without faults has had an accepted failure, so it has shown no sites
 }
 
 // Site is a call site, with the sorts of faults for it, such as "kill".
@@ -54,6 +56,8 @@ func (s *Sites) Struck() (n int) {
 func (s *Sites) String() string {
 	sites, runs := human.Plural(len(s.Sites), "call site"), human.Plural(s.Runs, "run")
 	switch {
+	case s.Failed == 0 && s.IsBlocked:
+		return "no call site was tried, because a run without faults has an accepted failure"
 	case s.Failed == 0 && len(s.Sites) == 0:
 		return "the rules allow no fault at any call site"
 	case s.Passes():

@@ -231,6 +231,7 @@ func allocationsOf(f func()) search.Allocations {
 func (l *loop) learn(a *attempt) {
 	a.outcome.Failed = !a.passed() && (a.sifted == nil || a.sifted.Passed == nil)
 	a.outcome.MayBeAccepted = !l.policy.Accepted.IsEmpty() || protocol.SweepsAccept()
+	a.outcome.IsAccepted = a.outcome.Failed && a.sifted != nil && a.sifted.New == nil && l.Env.OwnSeeds()
 	l.plan.Learn(a.outcome)
 }
 

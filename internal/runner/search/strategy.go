@@ -111,6 +111,7 @@ type Outcome struct {
 	Failed        bool
 	IsLeftOut     bool           `json:"-"` // go test has not selected the run
 	MayBeAccepted bool           `json:"-"` // its failure need not fail the test
+	IsAccepted    bool           `json:"-"` // it has failed, but only in accepted ways, so no summary counts it as failed
 	Work          time.Duration  // a strategy may add work that only it knows of
 	Budget        time.Duration  `json:",omitempty"` // replaces the default budget, unless it is 0
 	References    run.References `json:",omitzero"`

@@ -17,6 +17,7 @@ type coverage struct {
 	tried      map[Situation]bool // has every listed situation; true once its fault has fired
 
 	made, failed int           // runs
+	hasAccepted  bool          // a run has had only accepted failures; it does not count as failed
 	longest      time.Duration // of the outages
 	slowest      time.Duration // of the takeovers; 0 if there was none
 	isLimited    bool          // a written rule limits the length of every fault
@@ -148,7 +149,7 @@ func (c *coverage) result() string {
 
 // hasEndedEarly reports whether the budget has ended before the first failover.
 func (c *coverage) hasEndedEarly() bool {
-	return c.failed == 0 && c.probes == 0 && len(c.situations) == 0 && len(c.servers) > 0
+	return c.failed == 0 && !c.hasAccepted && c.probes == 0 && len(c.situations) == 0 && len(c.servers) > 0
 }
 
 // lacksTakeover reports whether every seed has had a server which the others have not replaced.

@@ -163,6 +163,7 @@ func (s *strategy) Ahead(n int) *search.Run {
 func (s *strategy) Learn(o *search.Outcome) {
 	s.order++
 	seen := search.Observed[Observation](o)
+	s.coverage.hasAccepted = s.coverage.hasAccepted || o.IsAccepted
 	if s.needsBase || s.isProbing {
 		s.costs.preparing += o.Work
 	}
@@ -172,7 +173,7 @@ func (s *strategy) Learn(o *search.Outcome) {
 	}
 	c := s.queue[0]
 	s.queue = s.queue[1:]
-	s.coverage.add(c, seen, o.Failed)
+	s.coverage.add(c, seen, o.Failed && !o.IsAccepted)
 	s.costs.add(s.table, c, o.Work)
 	switch {
 	case seen == nil: // the run has hung
@@ -188,7 +189,7 @@ func (s *strategy) Learn(o *search.Outcome) {
 
 // learnBase takes a run without faults. If it has failed, the batch begins again with the next seed.
 func (s *strategy) learnBase(seen *Observation, o *search.Outcome) {
-	s.coverage.addBase(seen, o.Failed)
+	s.coverage.addBase(seen, o.Failed && !o.IsAccepted)
 	if o.Failed || seen == nil || len(seen.Takedowns) == 0 {
 		s.seed, s.useless = s.seed+1, s.useless+1
 		return

@@ -1,6 +1,7 @@
 package failovers
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -32,5 +33,24 @@ func TestBatchesCoverTheTable(t *testing.T) {
 	}
 	if all < 64 || len(tried) != all {
 		t.Errorf("the batches have tried %d of %d situations", len(tried), all)
+	}
+}
+
+func TestAcceptedRunDoesNotCountAsFailed(t *testing.T) {
+	system := cluster(0)
+	seen := search.Observation{Value: &Observation{Cluster: &system, Takedowns: takedownsIn(system.Allowed, ways), Fired: true}}
+	for _, passes := range []int{0, 1} { // the first run has no faults
+		for _, isAccepted := range []bool{false, true} {
+			s := newStrategy(search.Settings{Seed: func(i int) artifact.Run { return artifact.Run{Seed: uint64(i)} }}, 0).(*strategy)
+			for range passes {
+				s.Next(time.Hour)
+				s.Learn(&search.Outcome{Observation: seen})
+			}
+			s.Next(time.Hour)
+			s.Learn(&search.Outcome{Failed: true, IsAccepted: isAccepted, Observation: seen})
+			if a := s.coverage.account(); strings.Contains(a.Result, "failed") == isAccepted || len(a.Warnings) > 0 {
+				t.Errorf("after %d passes and a failure (accepted: %v), the summary has %q and %q", passes, isAccepted, a.Result, a.Warnings)
+			}
+		}
 	}
 }

@@ -18,6 +18,7 @@ import (
 type coverage struct {
 	listed       []*entry
 	made, failed int           // runs
+	isBlocked    bool          // see [protocol.Sites]
 	late         []fault.Place // the calls that only the quiet phase has reached
 	nodeNames    run.NodeNames
 }
@@ -97,7 +98,7 @@ func (r *entry) faults() int {
 
 // result returns what the search has covered.
 func (c *coverage) result() *protocol.Sites {
-	result := &protocol.Sites{Runs: c.made, Failed: c.failed, Sites: []protocol.Site{}}
+	result := &protocol.Sites{Runs: c.made, Failed: c.failed, IsBlocked: c.isBlocked, Sites: []protocol.Site{}}
 	index := map[string]int{}
 	for _, r := range c.listed {
 		if r.state == runSkipped {

@@ -113,6 +113,10 @@ func (s *strategy) Learn(o *search.Outcome) {
 	}
 	r := s.queue[0]
 	s.queue = s.queue[1:]
+	if o.IsAccepted { // its fault has fired, because the run passes without that fault
+		s.coverage.pass(r.entry, fault.Fired)
+		return
+	}
 	if o.Failed {
 		s.coverage.fail(r.entry, s.runAt(r.at).Name, o.Result)
 		return
@@ -134,7 +138,8 @@ func observed(o *search.Outcome) *observation {
 func (s *strategy) learnSurvey(o *search.Outcome) {
 	isUseful := !o.Failed && observed(o).HasSites
 	if o.Failed || isUseful {
-		s.coverage.count(o.Failed)
+		s.coverage.count(o.Failed && !o.IsAccepted)
+		s.coverage.isBlocked = o.IsAccepted
 	}
 	if !isUseful {
 		s.passedOver++
