@@ -28,9 +28,15 @@ type neighbors struct {
 	required []job
 	similar  []job // run for as long as their budget lasts
 	shared   int   // further required runs have passed already, for another schedule
+	least    int   // so many runs are made even if their budget is spent
 	areExact bool  // see [pins.Neighbors]
 
 	testBudget time.Duration // see [run.System.Budget]
+}
+
+// plan returns the plan of the runs. So many recorded schedules share its budget.
+func (n neighbors) plan(recorded int) *search.Plan {
+	return search.NearPin(len(n.required)+len(n.similar), max(len(n.required)+1, n.least), recorded, n.testBudget)
 }
 
 // neighborsOf lists the runs near a job's schedule. wantsSimilar adds schedules with
@@ -130,7 +136,7 @@ func (a *attempt) isVoid() bool {
 func (s *Sweep) searchNear(t *testing.T, n neighbors, isWanted func(*attempt) bool) (found *attempt, tries int) {
 	t.Helper()
 	all := slices.Concat(n.required, n.similar)
-	l := s.loopOf(search.NearPin(len(all), len(n.required)+1, max(len(s.jobs.first), 1), n.testBudget), all)
+	l := s.loopOf(n.plan(max(len(s.jobs.first), 1)), all)
 	found = l.find(t, func(_ *search.Run, a *attempt) bool {
 		if a.isVoid() {
 			return false

@@ -122,6 +122,9 @@ func (s *suspect) sharesDetail(recorded recheck.Run, f *accept.Failed) bool {
 	return recorded.Message == "" || recorded.Message == message
 }
 
+// leastRuns is how many runs a finding gets, however slow they are. The budget affords only a few runs with a long outage.
+const leastRuns = 20
+
 // verdict returns one of the verdicts of package recheck, with its reason.
 func (s *suspect) verdict() (verdict, reason string) {
 	switch {
@@ -222,6 +225,7 @@ func (s *Sweep) retry(t *testing.T, sus *suspect) {
 		if nearby.areExact && !hasDrifted {
 			nearby.similar = nil
 		}
+		nearby.least = leastRuns - sus.passes
 		_, tries := s.searchNear(t, nearby, func(a *attempt) bool { return s.attribute(t, sus, a) })
 		sus.passes += tries + nearby.shared
 		if tries+nearby.shared == 0 && len(nearby.required)+len(nearby.similar) > 0 {
