@@ -29,7 +29,7 @@ func (o *outages) isIdleFollower(server int) bool {
 	return o.isFollower(server) && o.hasWritten && o.now()-o.confirmedAt < o.times.takeover
 }
 
-// busiestCluster is the number of servers beyond which a cluster gets no more calls. Each write goes to all servers, so
+// busiestCluster is the number of serving servers beyond which a cluster gets no more calls. Each write goes to all servers, so
 // the cost of a run would grow with the square of their number.
 const busiestCluster = 5
 
@@ -43,7 +43,17 @@ func (o *outages) slowdownAt(server int) int64 {
 	case o.isFollower(server):
 		return max(followers/2, 1)
 	case !o.away[server]:
-		return max(int64(len(o.servers))/busiestCluster, 1)
+		return max(o.serving()/busiestCluster, 1)
 	}
 	return 1
+}
+
+// serving returns how many servers are no followers.
+func (o *outages) serving() (count int64) {
+	for server := range o.servers {
+		if !o.isFollower(server) {
+			count++
+		}
+	}
+	return count
 }

@@ -45,3 +45,11 @@ func TestLargeClusterGetsNoMoreCalls(t *testing.T) {
 		t.Errorf("30 servers get %d calls, and 5 servers %d", large, small)
 	}
 }
+
+func TestOnlyLeaderOfALargeClusterKeepsItsCalls(t *testing.T) {
+	serve := func(f *front, c command) reply { return f.unlessLeader(c, reply{Refusal: "no leader"}) }
+	small, large := callsOfStayingClients(t, 3, serve)["n1"], callsOfStayingClients(t, 30, serve)["n1"]
+	if large < small/3 {
+		t.Errorf("the leader of 30 servers gets %d calls, and that of 3 servers %d", large, small)
+	}
+}
