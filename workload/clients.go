@@ -116,12 +116,14 @@ func (c *cluster) roamingRole() role {
 	}
 }
 
-// readBack reads the effect of a write at each server in turn, beginning with node. It leaves out the idle followers.
+// readBack reads the effect of a write at each server in turn, beginning with node. It leaves out the idle followers, and
+// ends after [busiestCluster] reads.
 func (c *caller) readBack(round int, write operation, node string) {
-	for i := 0; i < len(c.called()) && write.readBack != nil && c.now() < c.quiet(); i++ {
+	for i, reads := 0, 0; i < len(c.called()) && reads < busiestCluster && write.readBack != nil && c.now() < c.quiet(); i++ {
 		var isIdle bool
 		if c.simulator(func() { isIdle = c.outages.isIdleFollower(slices.Index(c.names, node)) }); !isIdle {
 			c.call(round, *write.readBack, node)
+			reads++
 		}
 		node = c.after(node)
 	}

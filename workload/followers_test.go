@@ -10,7 +10,8 @@ import (
 	"github.com/hmdsefi/faultline/workload"
 )
 
-// callsOfStayingClients counts the calls that each server gets from its own client, in a run without faults.
+// callsOfStayingClients counts the calls that each server gets from its own client, in a run without faults. It also counts
+// the calls of the roaming client.
 func callsOfStayingClients(t *testing.T, servers int, serve func(*front, command) reply) map[string]int {
 	t.Helper()
 	out, err := faultline.Once(faultline.Options{Duration: 5 * time.Second, QuietFor: time.Second}, 1, func(w *faultline.World) {
@@ -27,6 +28,8 @@ func callsOfStayingClients(t *testing.T, servers int, serve func(*front, command
 		if parts := strings.Split(op.Process, "-"); parts[0] == "client" && strings.HasPrefix(parts[1], "n") {
 			calls[parts[1]]++
 			calls["all"]++
+		} else if strings.HasPrefix(op.Process, "client-roaming") {
+			calls["roaming"]++
 		}
 	}
 	return calls
@@ -40,9 +43,11 @@ func TestFollowersThatRefuseGetFewCalls(t *testing.T) {
 }
 
 func TestLargeClusterGetsNoMoreCalls(t *testing.T) {
-	small, large := callsOfStayingClients(t, 5, (*front).apply)["all"], callsOfStayingClients(t, 30, (*front).apply)["all"]
-	if large < small/2 || large > 2*small {
-		t.Errorf("30 servers get %d calls, and 5 servers %d", large, small)
+	small, large := callsOfStayingClients(t, 5, (*front).apply), callsOfStayingClients(t, 30, (*front).apply)
+	for _, clients := range []string{"all", "roaming"} {
+		if large[clients] < small[clients]/2 || large[clients] > 2*small[clients] {
+			t.Errorf("30 servers get %d calls of the kind %s, and 5 servers %d", large[clients], clients, small[clients])
+		}
 	}
 }
 
