@@ -75,6 +75,6 @@
 //
 // # Limits
 //
-// Segments carry at most [Config.Segment] bytes. There is no Nagle delay and no
+// Segments carry at most [Config.Segment] bytes, except on machines with sockets. There is no Nagle delay and no
 // urgent data. A paused machine without sockets does not answer; its retransmission goes on.
 package stream

@@ -27,6 +27,8 @@ type Sockets interface {
 //     overtake the bytes that were sent before it.
 //   - A dial fails after 127 s and unacknowledged data after 924 s, unless [Config.Timeout] is set.
 //   - The machine answers while its process is paused.
+//   - Segments are eleven times as large while the send buffer holds 32 KiB, as with segmentation offload, unless
+//     [Config.Segment] is set.
 //   - What it sends to itself bypasses the network and its faults, and takes 100 to 300 µs.
 //
 // The methods of s are also called while the process is paused.
@@ -147,12 +149,19 @@ const loopbackSegment = 32 << 10
 // WidenLoopback lets the machine's messages to itself be as large as on Linux, whatever [Config.Segment] says.
 func (h *Host) WidenLoopback() { h.loopback.isWide = true }
 
+// A connection with offloadBacklog bytes in its send buffer merges offloadFactor segments into one.
+const offloadBacklog, offloadFactor = 32 << 10, 11
+
 // segmentSize returns how many bytes one message of the connection carries at most.
 func (c *Conn) segmentSize() int {
-	if c.host.loopback.isWide && c.Remote() == c.host.name {
+	switch streams := c.host.streams; {
+	case c.host.loopback.isWide && c.Remote() == c.host.name:
 		return loopbackSegment
+	case c.host.linux && len(c.out.bytes) >= offloadBacklog && streams.given.Segment == 0:
+		return offloadFactor * streams.cfg.Segment
+	default:
+		return streams.cfg.Segment
 	}
-	return c.host.streams.cfg.Segment
 }
 
 // SetLoopbackDelay sets how long the next messages of the machine to itself take. 0 restores the default, which is
