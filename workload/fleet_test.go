@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
@@ -28,14 +29,15 @@ type blueprint struct {
 	needsCoordinator bool // nobody takes over from n1 while the server "coordinator" is away
 
 	// The bugs.
-	waitsForHungLeader bool // nobody takes over from n1 while its disk hangs
-	foundsAnew         bool // a server with an empty disk founds a cluster of its own
-	dropsAtFullRestart bool // the data is lost if all servers are down at once
-	changesFormat      bool // the second version takes a file of the first for an empty disk
-	fixedLeader        bool // nobody ever takes over from n1, for the keys that n1 has
-	joinsEmpty         bool // a spare that has joined while a server was away serves its own state
-	sticksWhenAway     bool // the removal of a server that is away never ends
-	countsRemoved      bool // a write needs a majority of all servers that have ever been members
+	waitsForHungLeader  bool // nobody takes over from n1 while its disk hangs
+	foundsAnew          bool // a server with an empty disk founds a cluster of its own
+	dropsAtFullRestart  bool // the data is lost if all servers are down at once
+	changesFormat       bool // the second version takes a file of the first for an empty disk
+	fixedLeader         bool // nobody ever takes over from n1, for the keys that n1 has
+	joinsEmpty          bool // a spare that has joined while a server was away serves its own state
+	foundsIfKeptWaiting bool // a spare that is not added within five seconds founds a cluster of its own
+	sticksWhenAway      bool // the removal of a server that is away never ends
+	countsRemoved       bool // a write needs a majority of all servers that have ever been members
 }
 
 // What a server does when the checksum of its file is wrong. By default it repairs the file.
@@ -51,18 +53,20 @@ type fleet struct {
 	blueprint
 	world *faultline.World
 
-	mu       sync.Mutex
-	agreed   state
-	members  []string
-	removed  []string
-	isStuck  bool
-	own      map[string]*state // of the servers that have left the consensus
-	refusing map[string]bool
-	hasSaved map[string]bool // the server's file has been durable
+	mu        sync.Mutex
+	agreed    state
+	members   []string
+	removed   []string
+	isStuck   bool
+	own       map[string]*state // of the servers that have left the consensus
+	refusing  map[string]bool
+	hasSaved  map[string]bool // the server's file has been durable
+	startedAt map[string]kernel.Time
 }
 
 func newFleet(w *faultline.World, b blueprint) *fleet {
 	f := &fleet{blueprint: b, world: w, agreed: newState(), own: map[string]*state{}, refusing: map[string]bool{}, hasSaved: map[string]bool{}}
+	f.startedAt = map[string]kernel.Time{}
 	for i := range max(b.servers, 3) {
 		f.members = append(f.members, fmt.Sprint("n", i+1))
 	}
@@ -85,6 +89,7 @@ func (f *fleet) start(name, version, file string, save func(content string) erro
 func (f *fleet) inspect(name, version, file string) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	f.startedAt[name] = f.world.Sim().Now()
 	isDamaged := file != fileOf("v1") && file != fileOf("v2") && f.onDamage != ""
 	switch {
 	case !f.hasSaved[name]:
@@ -184,7 +189,8 @@ func (f *fleet) changeMembers(name string, c command) reply {
 	case c.Do == "add" && slices.Contains(f.removed, c.Value):
 		panic("a removed server is added again")
 	case c.Do == "add" && !isMember:
-		if f.joinsEmpty && slices.ContainsFunc(f.members, isAway) {
+		hasWaited := f.world.Sim().Now().Sub(f.startedAt[c.Value]) > 5*time.Second
+		if f.joinsEmpty && slices.ContainsFunc(f.members, isAway) || f.foundsIfKeptWaiting && hasWaited {
 			f.own[c.Value] = new(newState())
 		}
 		f.members = append(f.members, c.Value)

@@ -83,6 +83,7 @@ type roster struct {
 
 	current    []*kernel.Node // as far as changes have been confirmed
 	waiting    []*kernel.Node // spares that have started, and whose change has not begun
+	addsFrom   time.Duration  // when the operator turns to those spares
 	pending    *change        // has been tried, and not confirmed; may be nil
 	hasChanged bool           // a spare has started, or a removal has been tried
 }
@@ -143,7 +144,17 @@ func (c *cluster) noteStart(server *kernel.Node) {
 	if r := &c.roster; server.Boot() == 1 && slices.Contains(r.spares, server) {
 		r.waiting, r.hasChanged = append(r.waiting, server), true
 		c.injector().Admit(server)
+		r.addsFrom = c.now() + c.drawWaitOf(server)
 	}
+}
+
+// drawWaitOf returns how long a spare runs alone. Half of the spares wait for long enough to hold an election of their own.
+func (c *cluster) drawWaitOf(spare *kernel.Node) time.Duration {
+	draws := kernel.Seq{Stream: c.parts.Sim.Stream("workload/spares").Derive(spare.Name())}
+	if draws.Below(2) == 0 {
+		return 0
+	}
+	return time.Duration(draws.Between(int64(c.times.takeover/2), int64(2*c.times.takeover)))
 }
 
 // isCalled reports whether clients call a server now. A linearizable system must be right even at a server that is
@@ -191,6 +202,8 @@ func (c *cluster) addMembersOperator() {
 	r, pace := &c.roster, c.outages.newPace(name)
 	c.addPacedClient(name, func() int {
 		switch {
+		case r.pending == nil && c.now() < r.addsFrom:
+			return 0
 		case r.pending != nil || len(r.waiting) > 0:
 			return pace.oneIn(max(fullSpeed, pace.ticksSinceChange()/4))
 		case len(c.removable()) == 0:

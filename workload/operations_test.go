@@ -79,6 +79,14 @@ func TestOperations(t *testing.T) {
 	}
 }
 
+// TestOperatorKeepsASpareWaiting has no fault that could delay the operator.
+func TestOperatorKeepsASpareWaiting(t *testing.T) {
+	faultline.ExpectFailure(t, faultline.Options{Seeds: 30}, converges, func(w *faultline.World) {
+		workload.Add(w, workload.Options{Takeover: 4 * time.Second}, addCallbackFleet(w, blueprint{spares: 1, foundsIfKeptWaiting: true})...)
+		w.Faults(fault.Default().Only(fault.ClockDrift))
+	})
+}
+
 func TestProgressOfUnequalServers(t *testing.T) {
 	for _, c := range []fleetTest{
 		{"shards", blueprint{servers: 5, copies: 3}, workload.Options{}, ""},
