@@ -135,6 +135,9 @@ func (s *instance) intercept(c *server.Peer, command string, args ...string) boo
 		s.replica.catchUp()
 		s.Server().Dispatch(c, []string{"EVAL", "return 1", "0"}) // checks the password
 		return true
+	case command == "CLUSTER": // miniredis poses as a cluster, and a driver that asks would then leave this address
+		s.Server().Dispatch(c, []string{"EVAL", "return redis.error_reply('ERR This instance has cluster support disabled')", "0"})
+		return true
 	case command == "SELECT" && len(args) == 1:
 		if n, _ := strconv.Atoi(args[0]); n >= databases { // miniredis reports bad numbers
 			c.WriteError("ERR DB index is out of range")
