@@ -1,6 +1,7 @@
 package simgo_test
 
 import (
+	"crypto/sha256"
 	"os"
 	"strings"
 	"sync"
@@ -136,6 +137,22 @@ func TestLeak(t *testing.T) {
 			t.Errorf("%d goroutines after a second, %d after two", a, b)
 		}
 	})
+}
+
+// Each step of this loop stays below the limit, and ends with a nap.
+func TestBenchmarkIsStopped(t *testing.T) {
+	w := simulate(t, kernel.Config{}, func(w *world) {
+		w.rt.StepLimit = time.Second
+		w.AddNode("n1", w.rt.Main(func() {
+			block := make([]byte, 64<<10)
+			for began := time.Now(); time.Since(began) < time.Second; {
+				sha256.Sum256(block)
+			}
+		}))
+	}, runFor(30*time.Millisecond))
+	if f := w.Failure(); f == nil || f.Kind != simgo.KindLoop || !strings.Contains(f.Message, "it computes and reads the clock") {
+		t.Errorf("got %v, want an endless loop that reads the clock", f)
+	}
 }
 
 // TestLoop lets a goroutine run without end. The run fails with its stack, and the next

@@ -355,7 +355,9 @@ func (r *Runtime) settle() bool {
 	turns, digest, realIO := door.stats()
 	r.checkIO(realIO)
 	door.checkC(0)
+	napsBefore := r.naps
 	r.naps, r.alive = door.usage()
+	r.watchdog.endStep(r.sim.Now(), r.naps > napsBefore)
 	memoized, other := door.keyCost()
 	r.keyWork, r.hashWork = time.Duration(memoized), time.Duration(other)
 	r.memoryUse = door.memoryUse()

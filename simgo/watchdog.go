@@ -25,7 +25,31 @@ const defaultStepLimit = 10 * time.Second
 
 // watchdog looks from outside of the simulation whether programs let it go on.
 type watchdog struct {
-	limit atomic.Int64 // a time.Duration
+	// These are real times, as time.Duration.
+	limit   atomic.Int64
+	spent   atomic.Int64 // by the current step
+	carried atomic.Int64 // by earlier steps, see endStep
+
+	carriesUntil kernel.Time
+}
+
+// endStep is called after each step. A nap lets only a millisecond pass, so a goroutine that computes much between its
+// naps could go on for days. The time of a long step that has a nap therefore counts for the steps of the next second too.
+func (w *watchdog) endStep(now kernel.Time, hasNap bool) {
+	const shareOfLongStep = 10
+	switch spent := w.spent.Swap(0); {
+	case hasNap && spent >= w.limit.Load()/shareOfLongStep:
+		w.carried.Add(spent)
+		w.carriesUntil = now.Add(time.Second)
+	case now > w.carriesUntil:
+		w.carried.Store(0)
+	}
+}
+
+// isOverLimit notes the time of the current step, and reports whether programs have had their time.
+func (w *watchdog) isOverLimit(spent time.Duration) bool {
+	w.spent.Store(int64(spent))
+	return int64(spent)+w.carried.Load() > w.limit.Load()
 }
 
 // setLimit sets the time that programs may take, see [Runtime.StepLimit].
@@ -61,7 +85,7 @@ func (w *watchdog) watch(done chan struct{}) {
 			case step != watched || step%2 == 0 || debugger.Attached(): // a step may stand at a breakpoint
 				watched = step
 				clock.Reset(now)
-			case clock.Tick(now) > time.Duration(w.limit.Load()):
+			case w.isOverLimit(clock.Tick(now)):
 				door.interrupt(step)
 			}
 		}
@@ -91,6 +115,10 @@ func (g *Goroutine) howToGoOn() string {
 	innermost, _, _ := strings.Cut(g.Stack, "\n")
 	if strings.HasPrefix(innermost, "internal/sync.(*Mutex).lockSlow") || strings.HasPrefix(innermost, "sync.(*RWMutex).sim") {
 		return "it waits for a lock that a goroutine outside of the simulation holds; unlock it there before the run, or give programs a lock of their own"
+	}
+	if a := g.info.activity; (a.did|a.didBefore)&didReadClock != 0 {
+		return "it computes and reads the clock, but code takes almost no virtual time; wait for a timer in this loop, or leave the loop out in the test, " +
+			"or raise FAULTLINE_TIMEOUT (without package faultline: Runtime.StepLimit) if the work ends by itself"
 	}
 	return "wait for a timer in this loop, or raise FAULTLINE_TIMEOUT (without package faultline: Runtime.StepLimit) if the work takes that long\n" +
 		"if the loop waits for a variable that another goroutine sets, use a channel or a lock; preemption is not simulated, so that goroutine never runs"
