@@ -71,6 +71,10 @@ func TestRemarksOnPassingRun(t *testing.T) {
 				if _, err := syscall.Socket(syscall.AF_PACKET, syscall.SOCK_RAW, 0); err == nil {
 					panic("there are packet sockets")
 				}
+				const featuresOfF2FS = 0x8004f50c // no warning, because other file systems do not know this request either
+				if _, _, errno := syscall.Syscall(syscall.SYS_IOCTL, 0, featuresOfF2FS, 0); errno != syscall.ENOTTY {
+					panic(fmt.Sprint("ioctl returns ", errno))
+				}
 				if _, err := os.Stat("/sys/block"); !os.IsNotExist(err) {
 					panic(fmt.Sprint("a file of /sys gets ", err))
 				}
@@ -101,6 +105,9 @@ func TestRemarksOnPassingRun(t *testing.T) {
 		if strings.Count(text, want) != 1 {
 			t.Errorf("the summary does not say once: %s\n%s", want, text)
 		}
+	}
+	if strings.Contains(text, "ioctl") {
+		t.Errorf("the summary warns of a request that Linux rejects too:\n%s", text)
 	}
 }
 

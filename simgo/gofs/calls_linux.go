@@ -100,6 +100,7 @@ func init() {
 		row("msync", linux.Full, call.msync),
 		row("mprotect", linux.Full, call.mprotect),
 		row("madvise", linux.Full, call.madvise),
+		row("mincore", linux.Partial, call.mincore, "Every mapped page is resident."),
 		row("mlock mlock2 munlock mlockall munlockall", linux.NoEffect, func(call) (int, syscall.Errno) { return 0, 0 }),
 
 		row("getxattr lgetxattr fgetxattr listxattr llistxattr flistxattr setxattr lsetxattr fsetxattr removexattr lremovexattr fremovexattr",

@@ -21,7 +21,7 @@ import (
 // reading are the system calls of the table that cannot write, whatever their arguments.
 var reading = strings.Fields(`read pread64 readv preadv close lseek fstat fstatfs getdents64 fchdir dup dup2 dup3 fadvise64 readahead
 	readlink readlinkat stat lstat newfstatat access faccessat faccessat2 statfs chdir getcwd umask statx pidfd_open
-	munmap mremap msync mprotect madvise mlock mlock2 munlock mlockall munlockall
+	munmap mremap msync mprotect madvise mincore mlock mlock2 munlock mlockall munlockall
 	getxattr lgetxattr fgetxattr listxattr llistxattr flistxattr
 	pipe pipe2 eventfd eventfd2 poll ppoll select pselect6 epoll_create epoll_create1 epoll_ctl epoll_wait epoll_pwait epoll_pwait2
 	inotify_init inotify_init1 inotify_add_watch inotify_rm_watch

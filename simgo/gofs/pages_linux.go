@@ -9,6 +9,8 @@ import (
 	"slices"
 	"syscall"
 	"unsafe"
+
+	"github.com/hmdsefi/faultline/simgo/internal/linux"
 )
 
 // Programs see pages of 4 KiB. The real machine, the host, may have larger pages, and maps only
@@ -179,6 +181,28 @@ func (c call) madvise() (int, syscall.Errno) {
 		}
 	}
 	return 0, own.onHost(syscall.SYS_MADVISE, c.Args[2])
+}
+
+// mincore says that all pages are resident, because the page cache of the host differs between runs.
+func (c call) mincore() (int, syscall.Errno) {
+	at, size := c.Args[0], pages(c.Args[1])
+	switch {
+	case at%pageSize != 0:
+		return 0, syscall.EINVAL
+	case size == 0:
+		return 0, 0
+	case c.Args[2] == 0:
+		return 0, syscall.EFAULT
+	}
+	// This call has no effect, and fails for pages that are not mapped.
+	if errno := (span{hostFloor(at), hostCeil(at + size)}).onHost(syscall.SYS_MSYNC, syscall.MS_ASYNC); errno != 0 {
+		return 0, errno
+	}
+	isResident := unsafe.Slice(linux.Arg[byte](c.Call, 2), size/pageSize)
+	for i := range isResident {
+		isResident[i] = 1
+	}
+	return 0, 0
 }
 
 // discard gives an edge the content of new pages: zeros, or the file of a private map. r may be nil.

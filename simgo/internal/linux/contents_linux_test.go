@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"syscall"
+	"unsafe"
 )
 
 // contents uses two files as a storage engine does: with offsets, holes, shared descriptors and
@@ -73,6 +74,7 @@ func (p *program) contents() {
 			if b := maps[slot].bytes(); offset < int64(len(b)) {
 				b[offset]++
 				p.note("store", slot, offset, crc32.ChecksumIEEE(b))
+				p.residence(b[offset:])
 			}
 		}
 	}
@@ -80,6 +82,13 @@ func (p *program) contents() {
 		b, err := os.ReadFile(p.dir + name)
 		p.note("file", name, len(b), crc32.ChecksumIEEE(b), err)
 	}
+}
+
+// residence asks whether some memory is resident. The program has just used that memory, so it is also on the real machine.
+func (p *program) residence(b []byte) {
+	var states [3]byte
+	_, _, errno := syscall.Syscall(syscall.SYS_MINCORE, uintptr(unsafe.Pointer(&b[0])), uintptr(len(b)), uintptr(unsafe.Pointer(&states)))
+	p.note("mincore", len(b), states, errno)
 }
 
 func status(fd int) (st syscall.Stat_t) {

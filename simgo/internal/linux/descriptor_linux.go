@@ -319,7 +319,7 @@ func (c *Call) fcntl() (int, syscall.Errno) {
 }
 
 func (c *Call) ioctl() (int, syscall.Errno) {
-	const terminalRequests, nonblocking = 'T', 0x5421
+	const nonblocking = 0x5421
 	d, errno := c.Descriptor(0)
 	if errno != 0 {
 		return 0, errno
@@ -340,8 +340,16 @@ func (c *Call) ioctl() (int, syscall.Errno) {
 			d.Flags |= syscall.O_NONBLOCK
 		}
 		return 0, 0
-	case request>>8&0xff == terminalRequests:
+	case isForeign(request):
 		return 0, syscall.ENOTTY
 	}
 	return 0, c.Refuse(syscall.ENOTTY, fmt.Sprintf("the ioctl request %#x", request), "leave it out in the test")
+}
+
+// isForeign reports whether an ioctl request is meant for a kind of file that no node has. Libraries use such requests
+// to find out what a file is. Linux answers ENOTTY too, so that is no refusal.
+func isForeign(request uint32) bool {
+	const terminal, blockDevice, f2fs = 'T', 0x12, 0xf5
+	driver := request >> 8 & 0xff
+	return driver == terminal || driver == blockDevice || driver == f2fs
 }

@@ -94,7 +94,7 @@ func init() {
 		Row("dup", Full, (*Call).dup),
 		Row("dup2 dup3", Partial, (*Call).dupTo, "The new descriptor is 0, 1, 2, or from 10000 on."),
 		Row("fcntl", Partial, (*Call).fcntl, "Flags, duplicates, locks and the size of pipes."),
-		Row("ioctl", Partial, (*Call).ioctl, "FIONREAD, FIONBIO and SIOCOUTQ. No descriptor is a terminal."),
+		Row("ioctl", Partial, (*Call).ioctl, "FIONREAD, FIONBIO and SIOCOUTQ. No descriptor is a terminal, a block device or a file of F2FS."),
 		Row("pipe pipe2", Full, (*Call).pipe),
 		Row("eventfd eventfd2", Full, (*Call).eventfd),
 		Row("epoll_create epoll_create1", Full, (*Call).epollCreate),
