@@ -100,7 +100,12 @@ func findingScenarios() map[string]scenario {
 		w.Script(f)
 		w.Faults(fault.Rules{})
 	}
+	neverReady := func(_ *testing.T, w *World) {
+		w.Ready(Listens(80), w.GoServer("n1", func(*Node) { time.Sleep(time.Hour) }))
+		w.Faults(kills)
+	}
 	return map[string]scenario{
+		"never-ready":     {setup: neverReady},
 		"two-bugs":        {setup: twoBugs},
 		"unlucky-draw":    {setup: unluckyDraw},
 		"scripted-outage": {setup: scriptedOutage},
@@ -242,6 +247,18 @@ func TestSearchStopsAtItsFirstFailure(t *testing.T) {
 	}
 	// Replays cannot examine such a failure, and each further seed might take as long.
 	runWithBudget(t, "t-error").wants(t, "1 finding in 1 run", "the search stopped at a failure")
+}
+
+func TestSearchStopsIfTheSystemNeverStarts(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds a test binary with the simulated runtime")
+	}
+	t.Parallel()
+	o := runWithBudget(t, "never-ready")
+	o.wants(t, "it was not ready after 1m0s without any fault", "1 finding in 1 run", "the search stopped at a failure")
+	if strings.Contains(o.text, "shrinking") {
+		t.Errorf("a start that always fails is shrunk:\n%s", o.text)
+	}
 }
 
 func TestFindingsAreAnnotated(t *testing.T) {

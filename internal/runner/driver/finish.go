@@ -18,7 +18,10 @@ func (s *Sweep) goesOnAfter(a *attempt) bool {
 	if a.run == nil {
 		return s.Options.KeepGoing
 	}
-	allAreWrong := a.run.SetupErr != nil && (a.job.isSystematic || a.run.IsFinal)
+	if a.run.IsFinal {
+		return false
+	}
+	allAreWrong := a.run.SetupErr != nil && a.job.isSystematic
 	isFinding := a.run.IsRepeatable() || failure.IsTooBusy(a.run.Failure) || a.passed() // A pin passes, and fails by a run near it.
 	return s.Options.KeepGoing && !allAreWrong || s.policy.Failures == TellAndGoOn && isFinding
 }

@@ -32,7 +32,7 @@ type Result struct {
 	InFinalCheck  bool            // the run was abandoned in a final check, after its events
 	Next          Next            // event before which a run with a limit has stopped
 	System        *System         // what the run has left; nil if it was abandoned
-	IsFinal       bool            // every later run would have the same SetupErr
+	IsFinal       bool            // every later run would fail too, by its setup or in its start
 	Replaced      Experiment      // was made in place of Config.Experiment; nil if that run stands
 	ErrorCallHint string          // ends the message if a call of t.Error has failed the run
 	References    References      // zero if the executor makes no reference runs

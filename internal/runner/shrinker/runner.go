@@ -20,6 +20,10 @@ func Shrinkable(x *run.Result, f *kernel.Failure) bool {
 	case failure.KindDeterminism, failure.KindError, failure.KindTimeout,
 		simgo.KindLoop: // each run of which takes seconds of real time
 		return false
+	case failure.KindStartup:
+		if x.IsFinal { // it needs no fault and no special order
+			return false
+		}
 	case failure.KindLimit:
 		if !failure.IsHang(f) || f.Event > longestHang {
 			return false

@@ -177,6 +177,7 @@ func (e *execution) result() *Result {
 		Evidence:      run.Evidence{Descriptions: e.Descriptions, Groups: e.Machines.Groups(), Disks: e.Machines.Disks},
 	}
 	x.SetupErr = cmp.Or(e.Sim.Err(), e.Programs.Refusal(), e.goroutine)
+	x.IsFinal = e.Startup.NeverEnds()
 	if r := e.rehearsal; r.isDone && r.Mistake != nil {
 		x.SetupErr, x.IsFinal = r.Mistake, true
 	}

@@ -144,6 +144,13 @@ func (s *Phase) Run(until kernel.Time) bool {
 	return false
 }
 
+// NeverEnds reports whether the system has not become ready without faults, neither in this run nor in the first start.
+// No other run can pass then.
+func (s *Phase) NeverEnds() bool {
+	f := s.Machines.Sim.Failure()
+	return f != nil && f.Kind == failure.KindStartup && !s.ready && len(s.crash) == 0 && s.First.failure != nil
+}
+
 func (s *Phase) fail(message string) {
 	s.Machines.Sim.Fail(kernel.Failure{Kind: failure.KindStartup, Check: "the system becomes ready", Message: message})
 }
