@@ -235,7 +235,8 @@ const AssertionsTag = "enable_antithesis_sdk"
 // tagsFlag returns -tags with the user's tags, which commas or spaces separate, and ours.
 func tagsFlag(user string) string {
 	tags := strings.Fields(strings.ReplaceAll(user, ",", " "))
-	if !slices.Contains(tags, AssertionsTag) && !slices.Contains(tags, "no_antithesis_sdk") {
+	tags = slices.DeleteFunc(tags, func(tag string) bool { return tag == AssertionsTag }) // a command inherits it from its test
+	if !slices.Contains(tags, "no_antithesis_sdk") {
 		tags = append(tags, AssertionsTag)
 	}
 	return "-tags=" + strings.Join(tags, ",")

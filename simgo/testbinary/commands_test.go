@@ -26,3 +26,15 @@ func TestCommandWithoutItsDependencies(t *testing.T) {
 		}
 	}
 }
+
+func TestCommandTurnsAssertionsOff(t *testing.T) {
+	ofTest := strings.TrimPrefix(tagsFlag("prod"), "-tags=")
+	for own, want := range map[string]string{
+		",sqlite":            "-tags=prod,sqlite," + AssertionsTag,
+		",no_antithesis_sdk": "-tags=prod,no_antithesis_sdk",
+	} {
+		if got := tagsFlag(ofTest + own); got != want {
+			t.Errorf("the tags %s give %s, want %s", own, got, want)
+		}
+	}
+}
