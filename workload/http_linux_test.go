@@ -42,6 +42,9 @@ func addWebStore(w *faultline.World, d design) {
 			case d.cachesReads && c.Do == "get" && isCached && old.Text != "" && strings.HasPrefix(c.Key, "b"):
 				respond(out, c, old)
 			default:
+				if n.Boot() > 1 {
+					d.misapply(&shared, &c)
+				}
 				result := shared.apply(c)
 				if c.Do == "get" {
 					cache[c.Key] = result
@@ -50,6 +53,18 @@ func addWebStore(w *faultline.World, d design) {
 			}
 		}))
 	})
+}
+
+// misapply plants the bugs of a web server that has restarted, before it applies a command.
+func (d design) misapply(s *state, c *command) {
+	switch {
+	case d.repeats:
+		s.apply(*c)
+	case d.forgetsHolder:
+		s.holder = ""
+	case d.cutsValues:
+		c.Value = c.Value[:min(len(c.Value), 200)]
+	}
 }
 
 func respond(out http.ResponseWriter, c command, r reply) {
@@ -135,6 +150,31 @@ func checkStallsEnd(t *testing.T) {
 	}
 }
 
+func checkPlantedOverHTTP(t *testing.T) {
+	t.Helper()
+	const written, ordered = "reads return only what was written", "writes take effect in one order"
+	for _, c := range []struct {
+		name     string
+		design   design
+		workload workload.Workload
+		check    string
+	}{
+		{"repeated increment", design{repeats: true}, api.Counter("POST /increment", "GET /count"), written},
+		{"repeated entry", design{repeats: true}, api.Log("POST /append", "GET /read"), written},
+		{"item is taken unseen", design{repeats: true}, api.Queue("POST /enqueue", "POST /dequeue"), "confirmed writes last"},
+		{"two holders", design{forgetsHolder: true}, api.Lock("POST /acquire", "POST /release", ""), ordered},
+		{"large value is cut", design{cutsValues: true}, webKeys(), written},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			faultline.ExpectFailure(t, faultline.Options{}, c.check, func(w *faultline.World) {
+				addWebStore(w, c.design)
+				workload.Add(w, workload.Options{LargestValue: 1000, Takeover: time.Second}, c.workload)
+				w.Faults(fault.Default().Only(fault.Kill).Unthinned())
+			})
+		})
+	}
+}
+
 func TestHTTP(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds a test binary with the simulated runtime")
@@ -170,6 +210,7 @@ func TestHTTP(t *testing.T) {
 			workload.Add(w, workload.Options{Without: workload.Convergence}, webKeys())
 		})
 	})
+	checkPlantedOverHTTP(t)
 	for name, c := range map[string]struct {
 		wrong workload.Workload
 		want  []string

@@ -37,6 +37,8 @@ type design struct {
 	forgetsRelease bool // the lock stays held if its release meets a server that is down
 	reusesTokens   bool
 	skipsDisk      bool // the servers never write to their disks
+	forgetsHolder  bool // over HTTP, a server that has restarted takes the lock for free
+	cutsValues     bool // over HTTP, such a server keeps only the beginning of a value
 }
 
 type command struct {
