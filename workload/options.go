@@ -28,7 +28,7 @@ type Options struct {
 	// hide a follower's damage. It must not change the state.
 	State func(c Call) (string, error)
 
-	// LargestValue is the most bytes that a value of [Keys], [Log], [Queue] or [Stream] has. Only a few values are large, and
+	// LargestValue is the most bytes that a value, or a member of a [Set], has. Only a few values are large, and
 	// none is larger than the first run can write and read. 0 means 2 MiB, or less if the system keeps copying its values.
 	// With 256 or less, all values are short.
 	LargestValue int

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/history"
+	"github.com/hmdsefi/faultline/human"
 )
 
 // Set is a set that is empty at first, such as the keys of a store that begin with "member". Members consist of letters, digits and
@@ -49,6 +50,7 @@ type set struct {
 	adds    int      // that have ended
 	present []string // the confirmed members that no client has begun to remove
 	pages   int      // of the latest listing
+	cursor  string   // the first one that has a short member in it
 }
 
 func (*set) name() string { return "Set" }
@@ -68,6 +70,7 @@ func (*set) isRead(op *history.Operation) bool { return op.Function == listFunct
 type pageRequest struct {
 	Cursor string `json:",omitempty"`
 
+	whole    string             // the cursor, of which the history may have only the beginning
 	number   int                // from 0
 	previous *history.Operation // nil for the first page
 }
@@ -85,6 +88,8 @@ func (pageRequest) values() []string { return nil }
 type page struct {
 	Members entries
 	Next    string `json:",omitempty"`
+
+	wholeNext string
 }
 
 func (p page) values() []string { return p.Members }
@@ -149,14 +154,25 @@ func (s *set) nextPage(op *history.Operation) *pageRequest {
 	if isLastPage(op) || s.isEndless(op) {
 		return nil
 	}
-	return &pageRequest{Cursor: outputOf[page](op).Next, number: argumentsOf[pageRequest](op).number + 1, previous: op}
+	got := outputOf[page](op)
+	return &pageRequest{Cursor: got.Next, whole: got.wholeNext, number: argumentsOf[pageRequest](op).number + 1, previous: op}
 }
 
 func (s *set) page(request pageRequest) operation {
 	return operation{object: s, function: listFunction, args: request, call: func(c Call) (any, error) {
-		members, next, err := s.List(c, request.Cursor)
-		return page{append(entries{}, members...), next}, err // the history keeps it
+		members, next, err := s.List(c, request.whole)
+		got := page{Members: make(entries, len(members)), Next: briefCursor(next), wholeNext: next}
+		for i, member := range members {
+			got.Members[i] = brief(member)
+		}
+		return got, err
 	}}
+}
+
+// briefCursor returns a cursor for the history. It may have a large member in it, in any encoding.
+func briefCursor(cursor string) string {
+	cursor, _ = withoutFiller(cursor)
+	return human.Shorten(cursor, longestBody)
 }
 
 // list returns a page that the other pages follow.
@@ -172,7 +188,7 @@ func (s *set) list(request pageRequest) operation {
 }
 
 func (s *set) change(f function, do func(Call, string) error, member string) operation {
-	op := operation{object: s, function: f, args: element(member), call: withoutOutput(func(c Call) error { return do(c, member) })}
+	op := operation{object: s, function: f, args: element(member), call: withoutOutput(func(c Call) error { return do(c, whole(member)) })}
 	if s.pages <= cheapListing {
 		op.readBack = new(s.list(pageRequest{}))
 	}
@@ -208,7 +224,25 @@ func (s *set) write(r *rand.Rand, id string, _ bool) operation {
 	return s.add(id)
 }
 
+func (s *set) writeLarge(id string) operation { return s.add(id) }
+
+// shows also tries a large member as a cursor, because it may end a page in another run. A URL has less room than a body.
+func (s *set) shows(r *rehearsal, write operation) (isShown bool) {
+	if isShown = r.look(s) != nil; !isShown || s.cursor == "" {
+		return isShown
+	}
+	cursor := anyMember.ReplaceAllLiteralString(s.cursor, whole(write.value()))
+	r.retry(func() bool {
+		isShown = r.callAny(0, s.page(pageRequest{Cursor: briefCursor(cursor), whole: cursor, number: 1})).err == nil
+		return isShown
+	})
+	return isShown
+}
+
 func (s *set) learn(op *history.Operation) {
+	if got := outputOf[page](op); s.cursor == "" && anyMember.MatchString(got.Next) {
+		s.cursor = got.wholeNext
+	}
 	switch {
 	case op.Function == addFunction.name:
 		s.adds++

@@ -153,6 +153,9 @@ func (r *rehearsal) trySizes(o sizable) {
 			size = 0
 		}
 	}
+	if _, isPaged := o.(*set); isPaged { // another run may have all of its large members in one page
+		shown.total = shown.largest
+	}
 	r.lessons.capacities[o.name()] = shown
 }
 

@@ -1,6 +1,7 @@
 package workload_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -10,11 +11,22 @@ import (
 	"github.com/hmdsefi/faultline/workload"
 )
 
+// writtenBy returns the value that a command writes. In a transaction that is the value of the first step.
+func writtenBy(c *command) *string {
+	switch {
+	case c.Do == "list":
+		return new(string)
+	case len(c.Steps) > 0:
+		return &c.Steps[0].Value
+	}
+	return &c.Value
+}
+
 func TestLargeValues(t *testing.T) {
 	const limit = 70_000
 	limited := func(serve func(f *front, c command) reply) func(*front, command) reply {
 		return func(f *front, c command) reply {
-			if len(c.Value) > limit {
+			if len(*writtenBy(&c)) > limit {
 				return reply{Failure: "too large"}
 			}
 			return serve(f, c)
@@ -22,7 +34,8 @@ func TestLargeValues(t *testing.T) {
 	}
 	cutAt := func(size int) func(*front, command) reply {
 		return limited(func(f *front, c command) reply {
-			c.Value = c.Value[:min(len(c.Value), size)]
+			value := writtenBy(&c)
+			*value = (*value)[:min(len(*value), size)]
 			return f.apply(c)
 		})
 	}
@@ -31,20 +44,21 @@ func TestLargeValues(t *testing.T) {
 		serve   func(*front, command) reply
 		largest int
 		want    string
+		only    string // the one workload that the case is about
 	}{
 		{name: "within the limit", serve: limited((*front).apply)},
 		{name: "the last byte is lost", serve: cutAt(limit - 1), want: "-70000bz with 69999 bytes"},
 		{name: "the test has a lower limit", serve: cutAt(5000), largest: 5000},
 		{name: "the test has short values", serve: cutAt(100), largest: 1},
 		{name: "the end is overwritten", want: "bz with wrong bytes", serve: limited(func(f *front, c command) reply {
-			if len(c.Value) > 1<<16 {
-				c.Value = c.Value[:len(c.Value)-1] + "x"
+			if value := writtenBy(&c); len(*value) > 1<<16 {
+				*value = (*value)[:len(*value)-1] + "x"
 			}
 			return f.apply(c)
 		})},
 		{name: "the client cannot read it", serve: func(f *front, c command) reply {
 			r := f.apply(c)
-			size := len(r.Text) + len(strings.Join(r.List, ""))
+			size := len(r.Text) + len(strings.Join(r.List, "")) - len(*writtenBy(&c))
 			for _, change := range r.Changes {
 				size += len(change.Value)
 			}
@@ -53,8 +67,26 @@ func TestLargeValues(t *testing.T) {
 			}
 			return r
 		}},
+		{name: "a cursor has less room", only: "set", serve: func(f *front, c command) reply {
+			if c.Do == "list" && len(c.Value) > 2000 {
+				return reply{Failure: "the cursor is too long"}
+			}
+			return limited((*front).apply)(f, c)
+		}},
+		{name: "a text cannot grow beyond the limit", only: "lists", serve: limited(func(f *front, c command) reply {
+			isTooLong := func(s workload.Step) bool {
+				return s.Do == workload.Append && len(f.agreed.texts[s.Key]+s.Value) > limit
+			}
+			if slices.ContainsFunc(c.Steps, isTooLong) {
+				return reply{Refusal: "too long"}
+			}
+			return f.apply(c)
+		})},
 	} {
-		for _, name := range []string{"keys", "log", "queue", "stream"} {
+		for _, name := range []string{"keys", "log", "queue", "stream", "set", "lists", "registers"} {
+			if c.only != "" && c.only != name {
+				continue
+			}
 			t.Run(c.name+"/"+name, func(t *testing.T) {
 				seeds := uint64(40)
 				if c.want == "" {

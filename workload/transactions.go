@@ -72,7 +72,10 @@ func (t Transactions) addTo(c *cluster) error {
 type transactions struct {
 	Transactions
 	cluster *cluster
-	used    map[string]bool // the keys that may have been written
+	used    map[string]bool // the keys that may have been written, apart from the large ones
+
+	largeWrites int      // that were planned
+	largeKeys   []string // that may have been written
 }
 
 func (*transactions) name() string { return "Transactions" }
@@ -111,7 +114,11 @@ func (l lists) String() string {
 }
 
 // splitText returns the values in the text of a key. Whatever else is there stays a part of them.
+// A large value is alone in its key.
 func splitText(text string) entries {
+	if first, _, _ := strings.Cut(text, valueEnd); sizeOf(first+valueEnd) > 0 {
+		return entries{brief(text)}
+	}
 	return slices.DeleteFunc(strings.SplitAfter(text, valueEnd), func(value string) bool { return value == "" })
 }
 
@@ -119,6 +126,9 @@ func (t *transactions) transact(planned ...Step) operation {
 	op := operation{object: t, function: queryFunction, args: steps(planned)}
 	op.call = func(c Call) (any, error) {
 		done := slices.Clone(planned)
+		for i := range done {
+			done[i].Value = whole(done[i].Value)
+		}
 		err := t.Run(c, done)
 		seen := lists{}
 		for i, s := range planned {
@@ -153,11 +163,14 @@ func (t *transactions) query(keys ...string) operation {
 
 // change returns a step that writes. place tells the steps of one transaction apart.
 func (t *transactions) change(key, id string, place int) Step {
-	s := Step{Do: Append, Key: key, Value: unique(key, fmt.Sprint(id, "-", place+1))}
+	return t.changeTo(key, unique(key, fmt.Sprint(id, "-", place+1)))
+}
+
+func (t *transactions) changeTo(key, value string) Step {
 	if t.Overwrites {
-		s.Do = Write
+		return Step{Do: Write, Key: key, Value: value}
 	}
-	return s
+	return Step{Do: Append, Key: key, Value: value}
 }
 
 // Transactions meet on a few keys. Half of those keys retire with each takeover that passes, so their texts stay short.
@@ -166,12 +179,16 @@ const (
 	mostSteps  = 4
 	// The keys of bursts have numbers of their own, and are many, so that a burst does not only wait for locks.
 	firstBulkKey, transactionBulkKeys = 1_000_000, 16
+	// Each large value gets a key that nothing else changes. A text at the limit of the system could not grow any more.
+	firstLargeKey = 2_000_000
 )
 
 // drawKey returns one of the first active keys.
-func (t *transactions) drawKey(r *rand.Rand, among int) string {
+func (t *transactions) drawKey(r *rand.Rand, among int) string { return t.activeKey(r.IntN(among)) }
+
+func (t *transactions) activeKey(i int) string {
 	retired := int(t.cluster.now()/max(t.cluster.times.takeover, shortestTakeover)) * activeKeys / 2
-	return fmt.Sprint("t", retired+r.IntN(among))
+	return fmt.Sprint("t", retired+i)
 }
 
 // draw returns a transaction on some of the active keys. Half of its writes follow a read of their key, as an application's do.
@@ -199,6 +216,24 @@ func (t *transactions) write(r *rand.Rand, id string, isBulk bool) operation {
 	return t.transact(t.change(t.drawKey(r, activeKeys), id, 0), t.change(t.drawKey(r, activeKeys), id, 1))
 }
 
+// writeLarge also changes an active key, so that a system which splits large transactions can tear it.
+func (t *transactions) writeLarge(id string) operation {
+	key := fmt.Sprint("t", firstLargeKey+t.largeWrites)
+	t.largeWrites++
+	op := t.transact(t.changeTo(key, unique(key, id)), t.change(t.activeKey(0), id, 1))
+	op.readBack = nil
+	return op
+}
+
+// shows reads a second key with the large one, so the other runs need no longer response than this run has got.
+func (t *transactions) shows(r *rehearsal, write operation) (isShown bool) {
+	r.retry(func() bool {
+		isShown = r.callAny(0, t.query(write.args.(steps)[0].Key, "t0")).err == nil
+		return isShown
+	})
+	return isShown
+}
+
 // addClients adds rivals. Most anomalies need no fault, but transactions that overlap on the same keys.
 func (t *transactions) addClients() {
 	const mostRivals = 6
@@ -223,8 +258,12 @@ func (t *transactions) addClients() {
 
 func (t *transactions) learn(op *history.Operation) {
 	for _, s := range argumentsOf[steps](op) {
-		if s.Do != Read {
+		switch {
+		case s.Do == Read:
+		case sizeOf(s.Value) == 0:
 			t.used[s.Key] = true
+		case !slices.Contains(t.largeKeys, s.Key):
+			t.largeKeys = append(t.largeKeys, s.Key)
 		}
 	}
 }
@@ -283,6 +322,9 @@ func (t *transactions) parts() (parts []part) {
 	const keysPerPart = 8
 	for keys := range slices.Chunk(slices.Sorted(maps.Keys(t.used)), keysPerPart) {
 		parts = append(parts, partOf(t.query(keys...)))
+	}
+	for _, key := range t.largeKeys {
+		parts = append(parts, partOf(t.query(key)))
 	}
 	return parts
 }

@@ -24,7 +24,7 @@ func onPostgres(begin sql.IsolationLevel, promised isolation.Level) func(*faultl
 	return func(w *faultline.World) {
 		postgres.Add(w, "db", postgres.Options{})
 		open := func(c workload.Call) (*sql.DB, error) { return sql.Open("pgx", "postgres://"+c.Node+"/app") }
-		workload.Add(w, workload.Options{}, workload.Transactions{Isolation: promised, Run: workload.SQL(open, begin)})
+		workload.Add(w, workload.Options{LargestValue: 64 << 10}, workload.Transactions{Isolation: promised, Run: workload.SQL(open, begin)})
 	}
 }
 
