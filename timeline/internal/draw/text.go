@@ -136,12 +136,14 @@ func answers(response, request artifact.Step) bool {
 
 // Actor returns the second column of a step. Faults, summaries and the verdict have none.
 func Actor(s artifact.Step) string {
-	name := func(node string) string { return human.Shorten(artifact.Visible(node), maxActor/2-1) }
+	name := func(node, other string) string { // it may use the columns that the other name leaves
+		return human.Shorten(artifact.Visible(node), max(maxActor/2-1, maxActor-columns(" → "+artifact.Visible(other))))
+	}
 	switch s.Kind {
 	case artifact.StepRequest:
-		return name(s.Node) + " → " + name(s.To)
+		return name(s.Node, s.To) + " → " + name(s.To, s.Node)
 	case artifact.StepResponse:
-		return name(s.To) + " ← " + name(s.Node)
+		return name(s.To, s.Node) + " ← " + name(s.Node, s.To)
 	case artifact.StepFault, artifact.StepMissing, artifact.StepSummary, artifact.StepVerdict:
 		return ""
 	}
