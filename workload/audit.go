@@ -276,9 +276,9 @@ func (a *audit) checkRecovery(s *survey, r *row, survivors []string, mustServe b
 	switch {
 	case len(r.served()) == 0 && !mustServe:
 	case len(r.served()) == 0:
-		return a.late(checkResponds, "no server responds to "+s.calls, errors.Join(failures...))
+		return a.late(checkResponds, "no server responds to "+s.calls, errors.Join(failures...)).withHarm("no server serves " + s.calls)
 	case len(unusual) > 0:
-		return a.late(checkResponds, "a server does not respond to "+s.calls, errors.Join(unusual...))
+		return a.late(checkResponds, "a server does not respond to "+s.calls, errors.Join(unusual...)).withHarm("a server does not serve " + s.calls)
 	}
 	return verdict{}
 }

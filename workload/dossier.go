@@ -52,6 +52,9 @@ func (d *dossier) takeContradiction(v *run.Violation, c contradiction) {
 	}
 	v.Witness = d.call(c.later)
 	switch {
+	case v.Check == checkKeepsUp:
+		v.Missed, v.Witness, v.Subscription = cmp.Or(write, d.call(c.earlier)), nil, v.Witness
+		return
 	case isShown:
 		v.Shown = write
 	case write != nil && c.earlier != nil && c.later.Return.Event < c.earlier.Invoke.Event: // no response has come since
@@ -120,6 +123,8 @@ func (d *dossier) addGists(v *run.Violation) {
 		values := d.shows(c.Operation)
 		count := human.Plural(len(values), "value")
 		switch pages := pagesUpTo(c.Operation); {
+		case v.Kept != nil:
+			c.Gist = gistOfTear(c, values, v)
 		case len(pages) > 0:
 			c.Gist = gistOfPage(c, len(pages), values, v)
 		case len(values) > 1 && v.Missed != nil && slices.Contains(values, v.Missed.Value):
@@ -407,11 +412,13 @@ func (d *dossier) call(op *history.Operation) *run.Call {
 	if in.Args != nil {
 		arguments = strings.TrimSuffix(in.Args.String(), ",")
 	}
+	change, _ := receivedBy(op)
 	return &run.Call{
 		Operation:  op,
 		Node:       in.Node,
 		Text:       fmt.Sprintf("%s(%s)", op.Function, arguments),
 		Value:      d.valueOf(op),
+		Delivered:  change.Value,
 		Since:      d.awaitedSince(op),
 		IsTimedOut: op.Return.Time-op.Invoke.Time >= d.times.timeout,
 		IsRedirect: op.Status == history.Fail && strings.Contains(op.Reason, redirectedTo),

@@ -155,7 +155,9 @@ func (c *cluster) violationOf(found verdict) run.Violation {
 		v.LastSuccess = d.call(d.lastSuccess(v.Others))
 		return v
 	}
-	if c, ok := errors.AsType[contradiction](found.err); ok {
+	if t, ok := d.findTear(found); ok {
+		d.takeTear(&v, t)
+	} else if c, ok := errors.AsType[contradiction](found.err); ok {
 		d.takeContradiction(&v, c)
 	} else if witness := d.witness(found.check); witness != nil {
 		d.deriveContradiction(&v, witness)

@@ -198,7 +198,7 @@ func TestFailureNamesItsCause(t *testing.T) {
 	}{
 		{bugs: "confirms-early", says: []string{
 			`confirmed put\(.*z\), when it was on no disk \(` + lineWith(t, "confirms"),
-			`1  (lost write|stale read) +` + lineWith(t, "confirms") + ` +Keys: .*: confirmed before`,
+			`1  (lost write|stale read) +` + lineWith(t, "confirms") + ` +Keys: confirmed before`,
 		}},
 		{bugs: "confirms-early silently", says: []string{`when it was on no disk \(` + lineWith(t, "hands off")}},
 		{bugs: "forgets-keys", says: []string{
@@ -210,7 +210,7 @@ func TestFailureNamesItsCause(t *testing.T) {
 		{bugs: "forgets-keys compresses", says: []string{"no value shows on the disks"}, isNotSaid: "no disk|had not|no longer|has it"},
 		{bugs: "forgets-count forgets-keys", says: []string{
 			`the same run has another cause`,
-			`\d  lost write +` + lineWith(t, "counts") + ` +Counter: `,
+			`\d  lost write +` + lineWith(t, "counts") + ` +Counter, `,
 			`\d  lost write +\S+ +Keys: `,
 		}},
 		{bugs: "no-sync", says: []string{

@@ -108,3 +108,17 @@ func TestStoriesNameWhatIsWrong(t *testing.T) {
 		})
 	}
 }
+
+func TestWriteOfASilentSubscriberIsFollowed(t *testing.T) {
+	const says = `falls silent: subscriber-\S+ has not got publish\(.* from n1\n(.*\n)*.*n1 had received the value at .* and kept subscriber-\S+ waiting`
+	wantStory(t, says, func(w *faultline.World) {
+		workload.Add(w, withoutFailover, addFronts(w, func(f *front, c command) reply {
+			if c.Do == "fetch" && f.node.Name() == "n1" && f.node.Sim().Node("n3").Boot() > 1 {
+				return reply{}
+			}
+			return f.unlessLeader(c, reply{Leader: "n1"})
+		}).stream())
+		w.Faults(nil)
+		w.Script(killOf("n3"))
+	})
+}

@@ -61,6 +61,12 @@ func failure(check, harm, level string, err error) verdict {
 	return verdict{check: check, harm: harm, err: fmt.Errorf("%s, so %s\n%w", harm, level, err)}
 }
 
+// withHarm gives a verdict other words for its findings. Its message stays, because pins and accepted entries store that.
+func (v verdict) withHarm(harm string) verdict {
+	v.harm = harm
+	return v
+}
+
 const noLevel = "no level holds"
 
 // judge returns what the history so far breaks, the weakest promise first. Each object has one verdict at most. readings are the

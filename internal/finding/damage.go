@@ -5,29 +5,30 @@ type Damage string
 
 // The kinds of harm.
 const (
-	LostUpdate    Damage = "lost update"    // a write relies on a stale read of the same data
-	RaceCondition Damage = "race condition" // overlapping requests end like no serial order
-	DirtyRead     Damage = "dirty read"     // a read sees a step half done
-	StaleCache    Damage = "stale cache"    // a read keeps returning an old value
-	LostWrite     Damage = "lost write"     // a confirmed effect is missing
-	PartialWrite  Damage = "partial write"  // a failed step leaves some of its effects
-	Duplicate     Damage = "duplicate"      // an effect happens twice
-	Corruption    Damage = "corruption"     // a power loss leaves a file unusable
-	WrongState    Damage = "wrong state"    // a field is wrong in another way
-	WrongResponse Damage = "wrong response" // a request gets a response that no serial run gives
-	ServerError   Damage = "server error"   // a race makes a request fail
-	Deadlocked    Damage = "deadlock"       // goroutines or transactions wait for each other
-	Hung          Damage = "hang"           // a request or a job never ends
-	Leaked        Damage = "leak"           // a connection or a goroutine is never released
-	Outage        Damage = "outage"         // requests keep failing after the faults
-	FailedStart   Damage = "failed start"   // a program does not become ready
-	BadShutdown   Damage = "shutdown"       // a process drops a request at SIGTERM, or does not exit
-	Panic         Damage = "panic"          // a program panics
-	RacyAccess    Damage = "data race"      // the race detector reports two accesses
-	StaleResponse Damage = "stale read"     // a read lacks a write that is not lost
-	Divergence    Damage = "divergence"     // replicas keep different states
-	Conflict      Damage = "conflict"       // writes have no common order, such as two grants of one lock
-	FailedCheck   Damage = "failed check"   // a check that the user has written fails
+	LostUpdate    Damage = "lost update"      // a write relies on a stale read of the same data
+	RaceCondition Damage = "race condition"   // overlapping requests end like no serial order
+	DirtyRead     Damage = "dirty read"       // a read sees a step half done
+	StaleCache    Damage = "stale cache"      // a read keeps returning an old value
+	LostWrite     Damage = "lost write"       // a confirmed effect is missing
+	PartialWrite  Damage = "partial write"    // a failed step leaves some of its effects
+	Duplicate     Damage = "duplicate"        // an effect happens twice
+	Corruption    Damage = "corruption"       // a power loss leaves a file unusable
+	WrongState    Damage = "wrong state"      // a field is wrong in another way
+	WrongResponse Damage = "wrong response"   // a request gets a response that no serial run gives
+	ServerError   Damage = "server error"     // a race makes a request fail
+	Deadlocked    Damage = "deadlock"         // goroutines or transactions wait for each other
+	Hung          Damage = "hang"             // a request or a job never ends
+	Leaked        Damage = "leak"             // a connection or a goroutine is never released
+	Outage        Damage = "outage"           // requests keep failing after the faults
+	FailedStart   Damage = "failed start"     // a program does not become ready
+	BadShutdown   Damage = "shutdown"         // a process drops a request at SIGTERM, or does not exit
+	Panic         Damage = "panic"            // a program panics
+	RacyAccess    Damage = "data race"        // the race detector reports two accesses
+	StaleResponse Damage = "stale read"       // a read lacks a write that is not lost
+	Divergence    Damage = "divergence"       // replicas keep different states
+	Conflict      Damage = "conflict"         // writes have no common order, such as two grants of one lock
+	Torn          Damage = "torn transaction" // only some writes of a transaction show
+	FailedCheck   Damage = "failed check"     // a check that the user has written fails
 )
 
 // IsLike reports whether two failures do the same harm. A lost update is a kind of race condition,

@@ -50,6 +50,8 @@ const (
 	Confirms        Role = "confirmation"
 	Removes         Role = "removal"
 	Resends         Role = "second send"
+	Helps           Role = "helper"
+	Calls           Role = "caller"
 	Accesses        Role = "access"
 )
 

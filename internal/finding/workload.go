@@ -16,6 +16,7 @@ const (
 	Minority   Fate = "confirmed before a majority had it"
 	Removed    Fate = "the server has removed it from its disk"
 	Destroyed  Fate = "a fault has taken it from the disk"
+	Partial    Fate = "the server has stored only a part of it" // of a transaction
 	Withheld   Fate = "the server has it, and responds without it"
 	Forgotten  Fate = "the server has received it before a restart, and responds without it"
 	Unreceived Fate = "it has not reached the server"
@@ -36,7 +37,7 @@ const (
 // isOfWrite reports whether the harm was done to the write. All later harms of its value follow from that.
 func (f Fate) isOfWrite() bool {
 	switch f {
-	case Unstored, Unsynced, Minority, Removed, Destroyed, Returned, Resent:
+	case Unstored, Unsynced, Minority, Removed, Destroyed, Partial, Returned, Resent:
 		return true
 	default:
 		return false
@@ -56,11 +57,12 @@ type WorkloadCause struct {
 	Damage   Damage
 	Fate     Fate
 	Detail   string // the error of an outage, without values; may be empty
-	Function string // has the line that is to blame; may be empty
+	Function string // has the line that is to blame, such as "get", or "reply < get" for a helper; may be empty
 
 	// No entry has these fields.
-	Place        string // that line, such as "main.go:85"
-	Response     string // the line of the wrong response; may be empty
+	Callers      string // is like Function, but goes on beyond the handler; may be empty
+	Place        string // tells that line from others, such as "reply.go:18 < main.go:85"; may be empty
+	Response     string // likewise for the wrong response
 	Damaged      string // a file that a power loss has damaged, if a library panics at the next start
 	AfterRestart bool   // the server has restarted since the write
 	Complaints   Complaints
@@ -90,6 +92,9 @@ const (
 	allWorkloads  = "any"
 )
 
+// CalledBy stands between a function or a line and its caller.
+const CalledBy = " < "
+
 // Signature returns the text of the cause's entry.
 func (c WorkloadCause) Signature(test string) string {
 	fields := []string{test + workloadField + cmp.Or(c.Workload, allWorkloads), string(c.Damage), string(c.Fate)}
@@ -102,14 +107,27 @@ func (c WorkloadCause) Signature(test string) string {
 	return strings.Join(fields, separator)
 }
 
-// CoveringSignatures returns the entries that cover a failure with this cause.
-func (c WorkloadCause) CoveringSignatures(test string) []string {
-	signatures := []string{c.Signature(test)}
+// CoveringSignatures returns the entries that cover a failure with this cause. Not each run shows that a function is a
+// helper, so an entry may name any number of its callers.
+func (c WorkloadCause) CoveringSignatures(test string) (signatures []string) {
+	damages := []Damage{c.Damage}
 	if c.mayBeLoss() {
-		c.Damage = LostWrite
-		signatures = append(signatures, c.Signature(test))
+		damages = append(damages, LostWrite)
+	}
+	functions := strings.Split(cmp.Or(c.Callers, c.Function), CalledBy)
+	for _, damage := range damages {
+		for i := range functions {
+			c.Damage, c.Function = damage, strings.Join(functions[:i+1], CalledBy)
+			signatures = append(signatures, c.Signature(test))
+		}
 	}
 	return signatures
+}
+
+// Is reports whether two runs of one program have the same cause with the same harm.
+func (c WorkloadCause) Is(other WorkloadCause) bool {
+	return c.Workload == other.Workload && c.Damage == other.Damage && c.Fate == other.Fate && c.Detail == other.Detail &&
+		c.Complaints.Agree(other.Complaints) && (c.Place == other.Place || c.Fate.IsOfConfirmation())
 }
 
 // mayBeLoss reports whether a write may be lost, although a read only seems stale. That happens if another write replaces
@@ -119,7 +137,8 @@ func (c WorkloadCause) mayBeLoss() bool {
 }
 
 // Joins reports whether another failure belongs to the finding of a cause. One line can harm several workloads, and one lost
-// write can show in several ways. It has a direction, because a delete that has no effect can have any cause.
+// write can show in several ways. It has a direction, because a delete that has no effect can have any cause, and so
+// can a response without a line.
 func (c WorkloadCause) Joins(other WorkloadCause) bool {
 	isOneLoss := c.Damage == LostWrite && other.mayBeLoss() || other.Damage == LostWrite && c.mayBeLoss()
 	hasOneHarm := c.Damage == other.Damage || c.Fate.isOfWrite() || isOneLoss
@@ -131,14 +150,17 @@ func (c WorkloadCause) Joins(other WorkloadCause) bool {
 	case c.Fate != other.Fate, c.Detail != other.Detail, !hasOneHarm, !c.Complaints.Agree(other.Complaints):
 		return false
 	case c.Workload == other.Workload:
-		return c.Place == other.Place || c.Fate.IsOfConfirmation()
+		return c.Place == other.Place || other.Place == "" || c.Fate.IsOfConfirmation()
 	}
 	return c.Fate != Unobserved && shared(c.Place, other.Place)
 }
 
 // vagueness puts a cause after those that may explain it.
 func (c WorkloadCause) vagueness() int {
-	if c.Fate == Outdated {
+	switch {
+	case c.Fate == Outdated:
+		return 2
+	case c.Fate != "" && c.Place == "":
 		return 1
 	}
 	return 0

@@ -1,6 +1,9 @@
 package finding
 
-import "testing"
+import (
+	"slices"
+	"testing"
+)
 
 func TestWhichFailuresOfWorkloadsJoin(t *testing.T) {
 	stale := WorkloadCause{Workload: "Keys", Damage: StaleResponse, Fate: Withheld, Place: "main.go:85", Response: "main.go:85"}
@@ -18,6 +21,7 @@ func TestWhichFailuresOfWorkloadsJoin(t *testing.T) {
 	}{
 		{"another workload at the same line", stale, func(c *WorkloadCause) { c.Workload = "Log" }, true},
 		{"another line", stale, func(c *WorkloadCause) { c.Place = "main.go:90" }, false},
+		{"a response without a line", stale, func(c *WorkloadCause) { c.Place = "" }, true},
 		{"another fate", stale, func(c *WorkloadCause) { c.Fate = Unreceived }, false},
 		{"a lasting harm", stale, func(c *WorkloadCause) { c.Damage = LostWrite }, false},
 		{"a missed delete at the same line", stale, func(c *WorkloadCause) { c.Fate = Outdated }, true},
@@ -39,5 +43,15 @@ func TestWhichFailuresOfWorkloadsJoin(t *testing.T) {
 	vague := stale
 	if vague.Fate = Outdated; vague.Joins(stale) {
 		t.Error("a missed delete takes in a more precise cause, and so could join two findings")
+	}
+}
+
+func TestEntryNamesAnyNumberOfCallers(t *testing.T) {
+	c := WorkloadCause{Workload: "Keys", Damage: LostWrite, Fate: Withheld, Function: "reply < get", Callers: "reply < get < route"}
+	for function, covers := range map[string]bool{"reply": true, "reply < get": true, "reply < get < route": true, "reply < list": false, "get": false} {
+		entry := c
+		if entry.Function = function; slices.Contains(c.CoveringSignatures("Test"), entry.Signature("Test")) != covers {
+			t.Errorf("an entry for %s: covers is %t", function, !covers)
+		}
 	}
 }

@@ -87,7 +87,11 @@ func (a *Ledger) newWorkloadEntries(headlines map[string]string) (signatures []s
 		all = append(all, f.Cause.Signature(a.test))
 	}
 	for i, f := range fates {
-		isWider := func(signature string) bool { return signature != all[i] && slices.Contains(all, signature) }
+		// Two entries that cover each other name the same lines, with more or fewer callers. The first of them stays.
+		isWider := func(signature string) bool {
+			k := slices.Index(all, signature)
+			return k >= 0 && signature != all[i] && (k < i || !slices.Contains(fates[k].Cause.CoveringSignatures(a.test), all[i]))
+		}
 		if !slices.Contains(signatures, all[i]) && !slices.ContainsFunc(f.Cause.CoveringSignatures(a.test), isWider) {
 			signatures, headlines[all[i]] = append(signatures, all[i]), f.Summary.Headline
 		}

@@ -160,7 +160,7 @@ func (s *Sweep) recheck() {
 		verdict, reason := sus.verdict()
 		line := protocol.Result{Test: s.Test.Name, Package: s.Test.Package, Seed: env.FormatSeed(0), Result: "pass"}
 		line.Finding, line.Verdict, line.Message = i+1, verdict, reason
-		line.Harm, line.Place, line.Title = sus.seen.harm, sus.seen.place, sus.seen.title
+		line.Harm, line.Place, line.Title = sus.seen.harm, sus.seen.place, cmp.Or(sus.seen.row, sus.seen.title)
 		if verdict == recheck.StillThere {
 			reason += "\nthe failure is: " + sus.seen.String()
 		}
@@ -287,7 +287,7 @@ func (s *Sweep) blameOthers(t *testing.T, sus *suspect, a *attempt, f *accept.Fa
 }
 
 // failureName names a failure as the row of a finding does. Only its title is always known.
-type failureName struct{ harm, place, title string }
+type failureName struct{ harm, place, title, row string }
 
 func (n failureName) String() string {
 	if n.place == "" {
@@ -306,7 +306,7 @@ func (s *Sweep) nameOf(f *accept.Failed) failureName {
 		return failureName{title: message}
 	}
 	h := d.Heading(broken)
-	return failureName{harm: string(h.Damage), place: h.Location.At.Place, title: h.Title}
+	return failureName{harm: string(h.Damage), place: h.Location.At.Place, title: h.Title, row: h.Row}
 }
 
 // tell reports a failure. It returns a further line that names its artifact, or "".

@@ -27,7 +27,7 @@ func (s *Sweep) attributeFates(t *testing.T, sus *suspect, a *attempt) (isSettle
 				how = a.job.how
 			}
 			owner.proof = "it fails " + how + s.tell(t, a, &accept.Failed{Config: a.recipe, Result: a.run})
-			owner.seen = failureName{harm: string(fate.Damage), place: fate.Location.At.Place, title: fate.Title}
+			owner.seen = failureName{harm: string(fate.Damage), place: fate.Location.At.Place, title: fate.Title, row: fate.Row}
 		}
 	}
 	isCutShort := func(f run.Fate) bool { return f.Damage == finding.Outage || f.Damage == finding.Panic }

@@ -87,7 +87,7 @@ func (c *State) recheckCommand() string {
 // toRecheck keeps a run for each distinct member of a finding, because a wrong group has several bugs.
 func (f *findings) toRecheck(group []*sighting) recheck.Finding {
 	h := group[0].heading()
-	listed := recheck.Finding{Damage: string(h.Damage), Place: h.Location.At.Place, Title: h.Title}
+	listed := recheck.Finding{Damage: string(h.Damage), Place: h.Location.At.Place, Title: h.Beside().Title}
 	var causes []finding.Cause
 	isListed := map[string]bool{}
 	for _, s := range group {

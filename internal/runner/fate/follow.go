@@ -6,6 +6,7 @@ package fate
 import (
 	"bytes"
 	"encoding/base64"
+	"math"
 	"slices"
 
 	"github.com/hmdsefi/faultline/artifact"
@@ -25,9 +26,10 @@ type Follower struct {
 	changes  []change
 	moments  int // so far
 
-	wire   wire
-	disks  disks
-	unrest unrest
+	wire    wire
+	disks   disks
+	unrest  unrest
+	helpers helpers
 }
 
 // moment is a point of the run.
@@ -88,8 +90,14 @@ func (f *Follower) add(v *run.Violation) {
 		if c.Done() {
 			f.wire.calls = append(f.wire.calls, c)
 		}
+		if c.Delivered != "" {
+			f.wire.feeds = append(f.wire.feeds, &feed{call: c, value: newValue(c.Delivered, 0)})
+		}
 	}
-	for _, write := range []*run.Call{v.Missed, v.Shown} {
+	if v.Subscription != nil {
+		f.wire.feeds, end = append(f.wire.feeds, &feed{call: *v.Subscription}), math.MaxUint64
+	}
+	for _, write := range []*run.Call{v.Missed, v.Shown, v.Kept} {
 		if write == nil || write.Value == "" {
 			continue
 		}
@@ -211,12 +219,4 @@ func (v *value) isStoredNext(i int) bool {
 		}
 	}
 	return false
-}
-
-// placeOf returns the innermost line of some code, or "". The code may be nil.
-func placeOf(code *kernel.Code) string {
-	if code == nil || len(code.Stack) == 0 {
-		return ""
-	}
-	return code.Stack[0].String()
 }

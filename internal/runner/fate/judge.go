@@ -60,6 +60,8 @@ func (f *Follower) judge(v run.Violation, left *run.Evidence) run.Fate {
 		q.judgePanic(f.machines.Sim.Failure())
 	case v.Witness != nil:
 		q.judgeResponse()
+	case v.Subscription != nil:
+		q.judgeSilence()
 	case v.Missed != nil:
 		q.tellConfirmation()
 		q.Suspects = nodesOf(v.Others)
@@ -73,21 +75,37 @@ func (q *inquiry) finish() run.Fate {
 	s := &q.Summary
 	s.Cause = string(q.Cause.Fate)
 	if q.Title == "" {
-		q.Title = strings.TrimPrefix(q.Workload+": "+q.Harm, ": ")
-		if q.Cause.Fate != finding.Unobserved {
-			q.Title += ": " + s.Cause
+		q.Title = q.titleWith(q.Harm)
+		if q.damageSaysHarm() {
+			q.Row = q.titleWith("")
 		}
 	}
 	slices.SortStableFunc(s.Steps, func(a, b artifact.FateStep) int { return cmp.Compare(a.Time, b.Time) })
 	for _, c := range q.Calls() {
 		s.Operations = append(s.Operations, c.ID)
 	}
-	for _, write := range []*run.Call{q.Missed, q.Shown} {
+	for _, write := range []*run.Call{q.Missed, q.Shown, q.Kept} {
 		if v := q.valueOf(write); v != nil {
 			s.Values = append(s.Values, v.trail())
 		}
 	}
 	return q.Fate
+}
+
+// titleWith returns the workload, a harm and the fate, as far as they are known.
+func (q *inquiry) titleWith(harm string) string {
+	parts := []string{q.Workload, harm}
+	if q.Cause.Fate != finding.Unobserved {
+		parts = append(parts, string(q.Cause.Fate))
+	}
+	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), ": ")
+}
+
+// damageSaysHarm reports whether the harm adds nothing to the name of its damage. Other damages stand for several harms.
+func (q *inquiry) damageSaysHarm() bool {
+	return slices.Contains([]finding.Damage{
+		finding.Damage(q.Harm), finding.LostWrite, finding.StaleResponse, finding.Duplicate, finding.Divergence, finding.Torn,
+	}, q.Damage)
 }
 
 // judgeResponse finds the fate behind a wrong response.
@@ -97,9 +115,9 @@ func (q *inquiry) judgeResponse() {
 	if q.wrong, isSeen = q.wire.responseTo(w); !isSeen {
 		q.wrong.from, q.wrong.moment = w.Node, moment{time: kernel.Time(w.Return.Time), event: w.Return.Event, order: q.moments}
 	}
-	server := q.wrong.from
+	server, handler := q.wrong.from, q.helpers.skip(q.wrong.code)
 	q.Summary.Headline = fmt.Sprintf("%s: %s %s at %v", q.Harm, server, q.respondedWrongly(), rounded(q.wrong.time))
-	if place := placeOf(q.wrong.code); place != "" {
+	if place := placeOf(handler); place != "" {
 		q.Summary.Headline += " (" + place + ")"
 	}
 	if q.Missed != nil {
@@ -120,10 +138,10 @@ func (q *inquiry) judgeResponse() {
 	if q.Damage == finding.Divergence && q.Cause.Fate != finding.Removed && (q.Missed != nil || q.Shown != nil) { // it does not catch up
 		q.Suspects = []string{server}
 	}
-	q.Cause.Response = placeOf(q.wrong.code)
+	q.Cause.Response = placesOf(q.identifyingLines(finding.Responds, q.wrong.code))
 	q.blame(finding.Responds, q.wrong.code)
-	q.mention(finding.Confirms, q.confirmed.code)
-	q.tell(q.wrong.moment, q.wrong.code, "%s %s%s%s", server, state, q.respondedWrongly(), q.wrong.detour())
+	q.mention(finding.Confirms, q.helpers.skip(q.confirmed.code))
+	q.tell(q.wrong.moment, handler, "%s %s%s%s", server, state, q.respondedWrongly(), q.wrong.detour())
 	q.tellOthers()
 	q.noteBlindSpots()
 }
@@ -156,11 +174,14 @@ func (q *inquiry) judgeMissed(v *value) (state string) {
 	case q.disks.showsValues:
 		fate, state = finding.Unreceived, "had not stored the value, and "
 	}
+	if part, isKept := q.tellKept(); isKept && !isStored && fate != finding.Removed {
+		fate, role, code = finding.Partial, finding.Write, part.code
+	}
 	if fate == finding.Unreceived {
 		q.tellSilence()
 	}
 	// A server that has the value and is only late says nothing against the confirmation.
-	isLate := q.Damage == finding.Divergence || q.Damage == finding.StaleResponse && fate == finding.Withheld
+	isLate := q.Damage == finding.Divergence || q.Subscription != nil || q.Damage == finding.StaleResponse && fate == finding.Withheld
 	if early := q.earlyConfirmation(v); early != "" && !isLate {
 		fate, role, code = early, finding.Confirms, q.confirmed.code
 	}
@@ -287,29 +308,6 @@ func (q *inquiry) count(v *value, at moment) (n census) {
 		}
 	}
 	return n
-}
-
-// blame makes a line the first line of the location, and a part of the cause. Later calls only mention their lines.
-func (q *inquiry) blame(role finding.Role, code *kernel.Code) {
-	if q.Location.At.Place == "" && placeOf(code) != "" {
-		q.Location.At = lineOf(role, code.Stack[0])
-		if q.Cause.Place = placeOf(code); !q.Cause.Fate.IsOfConfirmation() {
-			q.Cause.Function = code.Stack[0].Function
-		}
-	}
-	q.mention(role, code)
-}
-
-// mention adds a line to the location, unless it has that line.
-func (q *inquiry) mention(role finding.Role, code *kernel.Code) {
-	isKnown := func(l finding.Line) bool { return l.Place == placeOf(code) }
-	if placeOf(code) != "" && !slices.ContainsFunc(q.Location.Lines(), isKnown) {
-		q.Location.Via = append(q.Location.Via, lineOf(role, code.Stack[0]))
-	}
-}
-
-func lineOf(role finding.Role, f kernel.Frame) finding.Line {
-	return finding.Line{Place: f.String(), Role: role, File: f.File, Number: f.Line, Function: f.Function}
 }
 
 // outcomeOf says how a call has ended, such as "nothing" or "the error EOF".

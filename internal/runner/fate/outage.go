@@ -87,7 +87,7 @@ func (q *inquiry) tellFailedCalls() {
 			q.tell(moment{time: kernel.Time(c.Return.Time)}, nil, "%s did not respond to %s; the client got %s", c.Node, c.Text, outcomeOf(&c))
 			continue
 		}
-		q.tell(r.moment, r.code, "%s %s%s", r.from, responded(&c), r.detour())
+		q.tell(r.moment, q.helpers.skip(r.code), "%s %s%s", r.from, responded(&c), r.detour())
 	}
 }
 

@@ -56,7 +56,7 @@ func (q *inquiry) tellWrite(write *run.Call, v *value) response {
 		q.tellRequest(write)
 		return response{}
 	}
-	q.tell(r.moment, r.code, "%s confirmed %s%s%s", r.from, write.Text, r.detour(), q.describeCopies(v, r.moment))
+	q.tell(r.moment, q.helpers.skip(r.code), "%s confirmed %s%s%s", r.from, write.Text, r.detour(), q.describeCopies(v, r.moment))
 	return r
 }
 
@@ -96,6 +96,20 @@ func (q *inquiry) tellRemoval(v *value, gone sighting) {
 	}
 }
 
+// tellKept tells when the server has written the part of a torn transaction that has taken effect. ok is false unless its
+// disk had that part at the wrong response.
+func (q *inquiry) tellKept() (written sighting, ok bool) {
+	v, server := q.valueOf(q.Kept), q.wrong.from
+	if v == nil {
+		return sighting{}, false
+	}
+	if _, ok = v.storedAt(server, q.wrong.moment); ok {
+		written, _ = v.latest(server, q.wrong.moment, artifact.ValueWritten)
+		q.tell(written.moment, written.code, "%s wrote %s, another part of that transaction, to %s", server, v.text, written.file)
+	}
+	return written, ok
+}
+
 // tellRestart tells when a server has last started or resumed, if that was between a write and the wrong response.
 func (q *inquiry) tellRestart(server string, write *run.Call) {
 	const mostFiles = 3
@@ -127,7 +141,7 @@ func (q *inquiry) tellOthers() {
 	const most = 2
 	for _, c := range q.Others[:min(len(q.Others), most)] {
 		if r, ok := q.wire.responseTo(&c); ok {
-			q.tell(r.moment, r.code, "%s %s%s", r.from, responded(&c), r.detour())
+			q.tell(r.moment, q.helpers.skip(r.code), "%s %s%s", r.from, responded(&c), r.detour())
 		} else if c.Status == history.Unknown {
 			q.tellRequest(&c)
 		}

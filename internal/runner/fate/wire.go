@@ -23,6 +23,7 @@ type wire struct {
 	calls []run.Call // whose responses are wanted
 	sends []send     // of servers, during those calls
 	reads []read     // likewise
+	feeds []*feed
 
 	requests map[int]channel    // over which a call has last sent its value, by the call's ID
 	tails    map[channel][]byte // the last bytes that were read, because a value can be split between two reads
@@ -132,17 +133,19 @@ func (f *Follower) noteRead(c channel) {
 
 // noteSend notes that a server sends some bytes. code is nil if the sender runs on the simulator's stack.
 func (f *Follower) noteSend(c channel, data []byte, code *kernel.Code) {
-	isWanted, hasValue := f.isAwaited(""), false
+	isWanted, hasValue, feeds := f.isAwaited(""), false, f.feedsWith(c, data)
 	f.active(func(v *value) { hasValue = hasValue || v.isIn(data) })
-	if code == nil && (isWanted || hasValue) {
+	if code == nil && (isWanted || hasValue || len(feeds) > 0) {
 		code = callers()
 	}
 	if !isUsers(code) { // a library sends everything from one line
 		code = nil
 	}
+	f.helpers.note(code)
 	if hasValue {
 		f.wire.senders[c] = code
 	}
+	f.noteFeeds(feeds, c, code)
 	if !isWanted {
 		return
 	}
@@ -243,6 +246,9 @@ type response struct {
 
 // responseTo returns the response that a call has got. ok is false if no server has sent one.
 func (w *wire) responseTo(call *run.Call) (r response, ok bool) {
+	if s, isFed := w.lastSendFor(call); isFed && call.IsDelivery {
+		return response{send: s}, true
+	}
 	during := slices.DeleteFunc(slices.Clone(w.sends), func(s send) bool { return !isDuring(call, s.event) })
 	candidates := slices.DeleteFunc(slices.Clone(during), func(s send) bool {
 		return s.to != call.Process || w.lastRead(s, call.Return.Event) == 0 || !w.mayAnswer(s, call)

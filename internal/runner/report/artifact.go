@@ -17,6 +17,7 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/recheck"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
@@ -44,8 +45,9 @@ type Saved struct {
 	steps     []artifact.Step
 	exchanges []artifact.Exchange
 	fates     []artifact.Fate
-	pages     []string         // the names of the HTML files
-	shrunk    *artifact.Report // nil if there is no shrunk run
+	causes    []finding.WorkloadCause // of those fates
+	pages     []string                // the names of the HTML files
+	shrunk    *artifact.Report        // nil if there is no shrunk run
 	reduction string
 }
 
@@ -128,6 +130,9 @@ func (rep *Reporter) save(j Job, x *run.Result, f *kernel.Failure, small *shrink
 	}
 	left.story, left.steps = cmp.Or(b, a).Report.Story, cmp.Or(b, a).Report.Steps
 	left.exchanges, left.fates = exchangesOf(told), cmp.Or(b, a).Report.Fates
+	for _, fate := range told.FatesWith(j.Causes) {
+		left.causes = append(left.causes, fate.Cause)
+	}
 	if b != nil {
 		left.shrunk, left.reduction = b.Report, small.Reduction()
 	}

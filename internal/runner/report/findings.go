@@ -22,12 +22,15 @@ type Heading struct {
 	Location finding.Location
 	Trigger  finding.Trigger
 	Title    string
+	Row      string // is the title without the damage, for a table that has both; may be empty
 	When     string // names the faults in place of the trigger, such as "after kill on n1"; may be empty
 	Replaces string // the first line of the failure's message, if the title says it in other words
 	Advice   string // what to change; may be empty
 	IsBrief  bool   // the advice says it all, so only the artifact has the story
 
 	IsPartition bool // the failed calls of its trigger come from a partition
+
+	Cause finding.WorkloadCause // tells which fate of its run is meant; zero without a workload
 
 	Story timeline.StoryOptions // how to tell its runs
 }
@@ -45,6 +48,12 @@ func (h Heading) titleWithFaults() string {
 		return h.Title
 	}
 	return h.Title + ", " + h.When
+}
+
+// Beside returns the heading for a place that shows its damage too.
+func (h Heading) Beside() Heading {
+	h.Title = cmp.Or(h.Row, h.Title)
+	return h
 }
 
 // triggerName is more exact than the name that accepted entries store.

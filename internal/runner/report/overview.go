@@ -63,8 +63,8 @@ func circumstanceOf(trigger finding.Trigger, injector *fault.Injector) string {
 	return ""
 }
 
-// addTo completes a finding.
-func (e *evidence) addTo(f *artifact.Finding) {
+// addTo completes a finding. cause is zero unless it is of a workload.
+func (e *evidence) addTo(f *artifact.Finding, cause finding.WorkloadCause) {
 	if open := unanswered(e.saved.exchanges); e.failure.Kind == kernel.KindPanic && len(open) > 0 {
 		f.Title = "during " + human.List(open, 2)
 	}
@@ -75,6 +75,12 @@ func (e *evidence) addTo(f *artifact.Finding) {
 		f.Shrunk = &artifact.ShrunkRun{Reduction: e.saved.reduction, Details: heading.beyondTitle(r.Failure.Message), Replay: e.saved.shrunkReplay()}
 	}
 	f.Fates, f.Pages = e.saved.fates, e.saved.pages
+	if i := slices.IndexFunc(e.saved.causes, cause.Is); i >= 0 && len(f.Fates) > 1 { // the other fates of its run are other findings
+		f.Fates, f.Details = f.Fates[i:i+1], f.Fates[i].Message
+		if f.Shrunk != nil {
+			f.Shrunk.Details = f.Details
+		}
+	}
 	f.Fault, f.Replay = strings.Join(e.faults, ", and then "), e.replay
 	f.Stack = failure.TrimInternalFrames(e.failure.Stack)
 	f.Story, f.Steps, f.Exchanges = e.saved.story, e.saved.steps, e.saved.exchanges
@@ -119,9 +125,9 @@ func (rep *Reporter) overview(s *Summary) *artifact.Findings {
 		Warnings:     s.alarms(),
 		Notes:        s.notes(),
 	}
-	add := func(f artifact.Finding, isOwn func(evidence) bool) {
+	add := func(f artifact.Finding, cause finding.WorkloadCause, isOwn func(evidence) bool) {
 		if i := slices.IndexFunc(rep.evidence, isOwn); i >= 0 {
-			rep.evidence[i].addTo(&f)
+			rep.evidence[i].addTo(&f, cause)
 		}
 		for k := range f.Related {
 			if i := slices.IndexFunc(rep.evidence, func(e evidence) bool { return e.replay == f.Related[k].Replay }); i >= 0 {
@@ -132,11 +138,11 @@ func (rep *Reporter) overview(s *Summary) *artifact.Findings {
 		all.Findings, all.Recheck = append(all.Findings, f), s.Recheck
 	}
 	for _, f := range s.Findings {
-		add(f.record(), func(e evidence) bool { return e.replay == f.Replay })
+		add(f.record(), f.Cause, func(e evidence) bool { return e.replay == f.Replay })
 	}
 	for _, c := range s.Failures { // replays cannot find the causes of these failures
 		isOwn := func(e evidence) bool { return failure.Signature(e.failure) == c.Key.Signature() }
-		add(artifact.Finding{Harm: c.Key.Kind, Title: c.Message, Runs: c.Runs}, isOwn)
+		add(artifact.Finding{Harm: c.Key.Kind, Title: c.Message, Runs: c.Runs}, finding.WorkloadCause{}, isOwn)
 	}
 	return all
 }
@@ -145,7 +151,7 @@ func (rep *Reporter) overview(s *Summary) *artifact.Findings {
 func (f *Finding) record() artifact.Finding {
 	record := artifact.Finding{
 		Harm:      f.harm(),
-		Title:     f.titleWithFaults(),
+		Title:     f.Beside().titleWithFaults(),
 		Trigger:   cmp.Or(f.When, f.triggerName()),
 		Locations: locationsOf(f.Location),
 		Runs:      f.runs(),

@@ -125,7 +125,11 @@ func forReview(all *artifact.Findings) (list []actions.Finding) {
 		for _, r := range f.Related {
 			related = append(related, "also: "+r.Title)
 		}
-		for _, lines := range [][]string{{f.Details}, {f.Advice}, locationLines(f.Locations), f.Story, related, {f.Replay}} {
+		opening, story := []string{f.Details}, f.Story
+		if len(f.Fates) > 0 { // as in the terminal, the artifact has the story
+			opening, story = fateLines(f.Fates), nil
+		}
+		for _, lines := range [][]string{opening, {f.Advice}, locationLines(f.Locations), story, related, {f.Replay}} {
 			if text := strings.Join(lines, "\n"); text != "" {
 				WriteIndented(&details, text)
 				details.WriteString("\n")
@@ -138,6 +142,17 @@ func forReview(all *artifact.Findings) (list []actions.Finding) {
 		list = append(list, found)
 	}
 	return list
+}
+
+// fateLines returns the headline and the steps of each fate.
+func fateLines(fates []artifact.Fate) (lines []string) {
+	for _, fate := range fates {
+		lines = append(lines, fate.Headline)
+		for _, line := range fate.Lines() {
+			lines = append(lines, "  "+line)
+		}
+	}
+	return lines
 }
 
 // jobFooter says in the summary of a job what was tried.

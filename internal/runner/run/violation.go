@@ -21,6 +21,9 @@ type Violation struct {
 	Witness *Call // has got the wrong response
 	Missed  *Call // is a write whose effect that response lacks
 	Shown   *Call // has written the old, repeated or refused value that this response has
+	Kept    *Call // is the transaction of Missed, with another of its values that has taken effect
+	// Subscription waits in vain for the value of Missed. There is no witness then.
+	Subscription *Call
 	// Others are further calls that the checker names. In an outage they are the latest call that has failed at each server.
 	Others []Call
 	// LastSuccess is the last write that was confirmed before an outage. It may be nil.
@@ -39,6 +42,9 @@ type Call struct {
 	// Gist says what matters in a long output, such as "17 values, but not entry-c3-16z". It may be empty.
 	Gist string
 
+	// Delivered is the value of a delivery. It is empty for a delete.
+	Delivered string
+
 	Since      uint64 // the event from which its client has waited for the response
 	IsTimedOut bool
 	IsRedirect bool // the server has named another server to call
@@ -47,7 +53,7 @@ type Call struct {
 
 // Calls returns the calls that a violation names.
 func (v *Violation) Calls() (calls []Call) {
-	for _, c := range []*Call{v.Shown, v.Missed, v.Witness} {
+	for _, c := range []*Call{v.Shown, v.Missed, v.Witness, v.Subscription} {
 		if c != nil {
 			calls = append(calls, *c)
 		}
@@ -59,6 +65,7 @@ func (v *Violation) Calls() (calls []Call) {
 type Fate struct {
 	Violation
 	Title    string // says what the cause is, in words that fit each of its runs
+	Row      string // is the title for a place that names the damage too; empty if that is the whole title
 	Cause    finding.WorkloadCause
 	Location finding.Location
 	Summary  artifact.Fate
@@ -68,10 +75,7 @@ type Fate struct {
 // FatesWith returns a fate of the run for each of some causes that it has.
 func (r *Result) FatesWith(causes []finding.WorkloadCause) (fates []Fate) {
 	for _, cause := range causes {
-		isSame := func(f Fate) bool {
-			return f.Cause.Signature("") == cause.Signature("") && f.Cause.Complaints.Agree(cause.Complaints)
-		}
-		if i := slices.IndexFunc(r.Fates, isSame); i >= 0 {
+		if i := slices.IndexFunc(r.Fates, func(f Fate) bool { return f.Cause.Is(cause) }); i >= 0 {
 			fates = append(fates, r.Fates[i])
 		}
 	}

@@ -29,7 +29,11 @@ func (k *Kind) Glance(x *run.Result) *report.Diagnosis {
 	}
 	needs := needsOf(x, nil)
 	if len(x.Fates) > 0 {
-		return diagnosisOfFates(k.causesIn(x), needs.String())
+		when := needs.String()
+		if len(needs.faults) > 1 { // another cause of the run may get a report, and so be shrunk
+			when = "in a run with several faults"
+		}
+		return diagnosisOfFates(k.causesIn(x), when)
 	}
 	d := needs.diagnosis(x.Failure)
 	if _, isAtSite := needs.site(); isAtSite {

@@ -27,7 +27,7 @@ func (k *Kind) causesIn(x *run.Result) []run.Fate {
 func diagnosisOfFates(fates []run.Fate, when string) *report.Diagnosis {
 	var all []report.Diagnosis
 	for _, f := range fates {
-		heading := report.Heading{Title: f.Title, When: when}
+		heading := report.Heading{Title: f.Title, Row: f.Row, When: when, Cause: f.Cause}
 		all = append(all, report.Diagnosis{
 			Cause:    finding.Cause{Workload: f.Cause, Damage: f.Damage},
 			Location: f.Location,
