@@ -69,9 +69,13 @@ type Run struct {
 // The verdicts on a finding, as the command prints them.
 const (
 	Fixed      = "fixed"
+	NotSeen    = "not seen" // takes the place of Fixed for a cluster, whose runs are only a sample of its timings
 	StillThere = "still there"
 	Unclear    = "unclear" // its runs could not have shown it, or they fail in a new way
 )
+
+// Passes reports whether a verdict lets the command succeed.
+func Passes(verdict string) bool { return verdict == Fixed || verdict == NotSeen }
 
 // Read reads a list.
 func Read(path string) (*List, error) {

@@ -56,7 +56,7 @@ func (s *session) recheck(args []string, o recheckOptions) error {
 		return err
 	}
 	var problems []error
-	areFixed := true
+	allPass := true
 	for _, test := range tests {
 		fmt.Fprintf(s.Err, "rechecking %s of %s\n", human.Plural(len(test.Findings), "finding"), artifact.Visible(test.Test))
 		rows, err := s.recheckTest(test, o)
@@ -64,9 +64,9 @@ func (s *session) recheck(args []string, o recheckOptions) error {
 			err = s.printVerdicts(rows, o)
 		}
 		problems = append(problems, err)
-		areFixed = areFixed && !slices.ContainsFunc(rows, func(r recheckJSON) bool { return r.Verdict != recheck.Fixed })
+		allPass = allPass && !slices.ContainsFunc(rows, func(r recheckJSON) bool { return !recheck.Passes(r.Verdict) })
 	}
-	if err := errors.Join(problems...); err != nil || areFixed {
+	if err := errors.Join(problems...); err != nil || allPass {
 		return withOutput(err)
 	}
 	return exit(ExitNo)
@@ -112,13 +112,13 @@ func (s *session) recheckTest(test failedTest, o recheckOptions) ([]recheckJSON,
 
 // verdictsOf pairs the findings with the results of their test. ended is the error of its process.
 func verdictsOf(list *recheck.List, results []protocol.Result, ended error) (rows []recheckJSON, _ error) {
-	areFixed := true
+	allPass := true
 	for n, f := range list.Findings {
 		i := slices.IndexFunc(results, func(r protocol.Result) bool { return r.Test == list.Test && r.Finding == n+1 })
 		if i < 0 {
 			return nil, fmt.Errorf("%s has given no verdict; it must build and run, with the library of this command", list.Test)
 		}
-		areFixed = areFixed && results[i].Verdict == recheck.Fixed
+		allPass = allPass && recheck.Passes(results[i].Verdict)
 		if seen := results[i]; seen.Title != "" { // only that failure is known to be there
 			if seen.Title != f.Title && f.Damage != "" {
 				results[i].Message += "\nthe finding was reported as: " + f.Title
@@ -136,7 +136,7 @@ func verdictsOf(list *recheck.List, results []protocol.Result, ended error) (row
 			Reason:  results[i].Message,
 		})
 	}
-	if areFixed && ended != nil {
+	if allPass && ended != nil {
 		return nil, fmt.Errorf("%s shows none of its findings, but it fails: %w", list.Test, ended)
 	}
 	return rows, nil
@@ -158,7 +158,7 @@ func (s *session) printVerdicts(rows []recheckJSON, o recheckOptions) error {
 		cells = append(cells, []string{fmt.Sprint(r.Finding), r.Verdict, r.Harm, cmp.Or(r.Place, "-"), human.Shorten(r.Title, longestTitle)})
 	}
 	var totals []string
-	for _, verdict := range []string{recheck.Fixed, recheck.StillThere, recheck.Unclear} {
+	for _, verdict := range []string{recheck.Fixed, recheck.NotSeen, recheck.StillThere, recheck.Unclear} {
 		if counts[verdict] > 0 {
 			totals = append(totals, fmt.Sprint(counts[verdict], " ", verdict))
 		}
@@ -171,8 +171,11 @@ func (s *session) printVerdicts(rows []recheckJSON, o recheckOptions) error {
 			out.print("       ", artifact.Visible(reason))
 		}
 	}
-	if counts[recheck.Fixed] == len(rows) {
+	switch len(rows) {
+	case counts[recheck.Fixed]:
 		out.print("next: run the whole test, because a fix can uncover another bug")
+	case counts[recheck.Fixed] + counts[recheck.NotSeen]:
+		out.print("next: run the whole test, also with other values of FAULTLINE_BASE_SEED, because a rarer form of a bug can remain")
 	}
 	return out.Flush()
 }

@@ -24,7 +24,7 @@ func (b *bridge) addTools(s *sdk.Server) {
 	add[showSchedule](b, s, "show_schedule", "The faults in a schedule file with their ids and outcomes, and the choices.", reads)
 	add[editSchedule](b, s, "edit_schedule", "Write a new schedule file without some faults, with only some, or with some moved in time. Replay it to test a hypothesis.", writes)
 	add[replay](b, s, "replay", "Run the failing test again, with the shrunk schedule if there is one. Exit code 0 means that it passes now. To check a fix, use recheck.", writes)
-	add[recheckFindings](b, s, "recheck", "Check a fix: try the last findings against today's code. Returns one JSON object for each finding, whose verdict is fixed, still there or unclear.", writes)
+	add[recheckFindings](b, s, "recheck", "Check a fix: try the last findings against today's code. Returns one JSON object for each finding, whose verdict is fixed, not seen, still there or unclear.", writes)
 	add[shrinkFailure](b, s, "shrink", "Continue to shrink the schedule of a failure, by running the test.", writes)
 	add[pinFailure](b, s, "pin", "Make a regression test of a failure: its schedule is saved in testdata of the test's package and runs before the seeds from then on.", writes)
 }

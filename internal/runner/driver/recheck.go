@@ -36,6 +36,8 @@ type suspect struct {
 	jobs   []job // one for each of its runs
 	causes []finding.Cause
 
+	isOfCluster bool // its test has a workload
+
 	passes int         // the runs that have not shown it
 	proof  string      // says how it has failed again; empty unless it is still there
 	seen   failureName // that failure
@@ -136,6 +138,8 @@ func (s *suspect) verdict() (verdict, reason string) {
 		return recheck.Unclear, "no schedule leads to it, so only a new search can tell"
 	case s.passes <= 0:
 		return recheck.Unclear, "all its runs end in other findings; fix those first"
+	case s.isOfCluster:
+		return recheck.NotSeen, "it is absent from " + human.Plural(s.passes, "run") + " with its faults"
 	}
 	return recheck.Fixed, "it is absent from " + human.Plural(s.passes, "run")
 }
@@ -165,7 +169,7 @@ func (s *Sweep) recheck() {
 			reason += "\nthe failure is: " + sus.seen.String()
 		}
 		s.T.Log(actions.Defuse(fmt.Sprintf("faultline: finding %d: %s: %s", i+1, verdict, reason)))
-		if verdict != recheck.Fixed {
+		if !recheck.Passes(verdict) {
 			line.Result = "fail"
 			s.T.Fail()
 		}
@@ -213,6 +217,7 @@ func (s *Sweep) retry(t *testing.T, sus *suspect) {
 			continue
 		}
 		sus.passes++
+		sus.isOfCluster = own.run.System != nil && len(own.run.System.Promises) > 0
 		if own.run.Failure != nil && s.attribute(t, sus, own) || !s.CanRepeat() {
 			return
 		}
