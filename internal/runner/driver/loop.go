@@ -146,11 +146,26 @@ func (l *loop) runHere(t *testing.T, r *search.Run, a *attempt) {
 		l.runEnumerated(r, a)
 		return
 	}
-	a.job = l.runner.resolve(t, a.job)
-	a.recipe = l.recipe(a.job)
+	j := l.runner.resolve(t, a.job)
+	if r.Kind == search.Given { // the user has asked for the verdict of this very run
+		l.runJob(t, r, a, j, 0)
+		return
+	}
+	l.sweep.waits.budget = l.plan.Budget()
+	wasted := l.sweep.waits.run(l.kind, func(patience time.Duration) *run.Result {
+		l.runJob(t, r, a, j, patience)
+		return a.run
+	})
+	a.outcome.Work += wasted
+}
+
+// runJob fills an attempt with one run of a job.
+func (l *loop) runJob(t *testing.T, r *search.Run, a *attempt, j job, patience time.Duration) {
+	t.Helper()
+	a.job, a.recipe = j, l.recipe(j)
 	a.recipe.Goroutines = l.Summary.Runs == 0 && !l.sweep.onlyFinds
 	config := surveying(r, a.recipe)
-	config.Silent = a.job.nearPin
+	config.Silent, config.Patience = a.job.nearPin, patience
 	a.run = l.runner.try(t, config, l.runsTwice(r, a.job))
 	a.outcome = search.OutcomeOf(r, a.run)
 	a.outcome.Fitting = l.policy.Searches.Fitting(r, a.run)

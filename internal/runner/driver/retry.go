@@ -2,9 +2,11 @@ package driver
 
 import (
 	"testing"
+	"time"
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/runner/pins"
+	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/variant"
 )
 
@@ -32,10 +34,15 @@ func (s *Sweep) retryWithoutKnownFaults(t *testing.T, seed *attempt) *attempt {
 		a.recipe = s.recipe(a.job)
 		a.recipe.Silent = true
 		a.recipe.Scripted = scripted
-		a.run = s.runner.execute(t, a.recipe)
-		variant.Follow(s.runner.in(t).Execute, a.recipe, a.run)
+		wasted := s.waits.run(s.kind, func(patience time.Duration) *run.Result {
+			config := a.recipe
+			config.Patience = patience
+			a.run = s.runner.execute(t, config)
+			variant.Follow(s.runner.in(t).Execute, a.recipe, a.run)
+			return a.run
+		})
 		s.Summary.Retries++
-		seed.outcome.Work += a.run.Work()
+		seed.outcome.Work += a.run.Work() + wasted
 		switch {
 		case a.run.Failure == nil || a.run.SetupErr != nil:
 			return nil

@@ -33,6 +33,7 @@ type Sweep struct {
 
 	runner   *runner
 	findings *findings
+	waits    waits
 
 	jobs      jobs
 	onlyFinds bool // it looks for one failure, and reports no other

@@ -26,6 +26,7 @@ type request struct {
 	Experiment json.RawMessage   `json:",omitempty"` // what the name of a systematic run lacks
 	TraceFile  string            `json:",omitempty"` // receives the trace of the run
 	Processors int               `json:",omitempty"` // GOMAXPROCS for the run; 0 for the default
+	Patience   time.Duration     `json:",omitempty"` // see run.Config
 	SharedDir  string            `json:",omitempty"` // see run.Cache.Share
 	Candidate  *candidateRequest `json:",omitempty"` // the reply is a candidateReply
 }
@@ -48,6 +49,7 @@ type verdict struct {
 	Failure     string          // headline of the failure; empty if the run passed
 	Timeout     bool            // the run took too much real time, which says little about the seed
 	CalledError bool            // the failure is a call of t.Error
+	WasOverdue  bool            // see run.Result
 	Race        *kernel.Failure // the failure, if it is a data race
 	End         kernel.Result
 	Begun       uint64
@@ -100,7 +102,7 @@ func (w *worker) answer(r request) any {
 	}
 	w.T.Run("seed", func(t *testing.T) {
 		if r.TraceFile == "" {
-			v = w.judge(t, asked)
+			v = w.judge(t, asked, r.Patience)
 		} else if err := w.saveTrace(t, asked.Name, r.TraceFile); err != nil {
 			w.T.Fatal(err)
 		}
@@ -121,18 +123,21 @@ func (w *worker) runOf(r request) (asked *search.Run, err error) {
 }
 
 // judge makes a run without reporting anything.
-func (w *worker) judge(t *testing.T, r *search.Run) verdict {
+func (w *worker) judge(t *testing.T, r *search.Run, patience time.Duration) verdict {
 	t.Helper()
 	began, used := time.Now(), cputime.Used()
 	j := w.runner.resolve(t, job{run: r.Name, experiment: r.Experiment})
-	x := w.runner.try(t, w.recipe(j), w.Env.Rerun == env.RerunAll)
+	config := w.recipe(j)
+	config.Patience = patience
+	x := w.runner.try(t, config, w.Env.Rerun == env.RerunAll)
 	v := verdict{
-		Timeout: x.TimeoutReason != "",
-		End:     x.End,
-		Begun:   x.Begun,
-		Took:    time.Since(began),
-		CPU:     cputime.Used() - used,
-		Outcome: search.OutcomeOf(r, x),
+		Timeout:    x.TimeoutReason != "",
+		WasOverdue: x.WasOverdue,
+		End:        x.End,
+		Begun:      x.Begun,
+		Took:       time.Since(began),
+		CPU:        cputime.Used() - used,
+		Outcome:    search.OutcomeOf(r, x),
 	}
 	v.Outcome.Fitting = w.policy.Searches.Fitting(r, x)
 	switch {

@@ -42,7 +42,8 @@ type workers struct {
 	ahead     []callAhead           // in the order of the plan
 	displaced map[string]*pool.Call // the calls that were ahead when the plan changed its order, by their names
 	sharedDir string                // has the reference runs; may be empty
-	passed    passedRuns            // has the runs that pins have made already
+	waits     *waits
+	passed    passedRuns // has the runs that pins have made already
 
 	// A simulation uses one processor. With more, the Go runtime wakes threads for the garbage collector and
 	// for each run, and takes the processors of the other workers. So each worker limits GOMAXPROCS to its
@@ -98,6 +99,7 @@ func (l *loop) askWorkers(r *search.Run) *verdict {
 			pool:      pool.Start(l.T, pool.Options{Size: width, Pause: pause}),
 			queued:    queued,
 			displaced: map[string]*pool.Call{},
+			waits:     &l.sweep.waits,
 			passed:    l.sweep.passedNearby,
 			lead:      l.sweep.lead,
 			share:     max(runtime.GOMAXPROCS(0)/width, 1),
@@ -116,6 +118,9 @@ func (l *loop) askWorkers(r *search.Run) *verdict {
 // mayJudgeOtherwise reports whether a verdict depends on which failures its process had confirmed.
 // Only the confirmations of the test's own process count, so the number of workers changes no verdict.
 func (l *loop) mayJudgeOtherwise(v *verdict) bool {
+	if v.WasOverdue && l.sweep.waits.patience() > 0 {
+		return true
+	}
 	return slices.ContainsFunc(v.Outcome.References.Suspicions, func(suspicion string) bool {
 		return v.Failure != "" || l.policy.References.HasConfirmed(suspicion)
 	})
@@ -174,7 +179,7 @@ func (w *workers) callFor(r *search.Run, p *pool.Worker) callAhead {
 		delete(w.displaced, name)
 		return callAhead{name, call}
 	}
-	next := request{Run: name, Kind: r.Kind, Index: r.Index, Processors: w.processors}
+	next := request{Run: name, Kind: r.Kind, Index: r.Index, Processors: w.processors, Patience: w.waits.patience()}
 	next.Experiment, _ = json.Marshal(r.Experiment) // it has only plain values
 	return callAhead{name, w.send(p, next)}
 }

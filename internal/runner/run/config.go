@@ -35,7 +35,7 @@ type Config struct {
 	Debugger   *stops.Session  // stops the run for faultline debug; may be nil
 
 	// Patience, unless it is 0, ends the wait for a system that has not recovered that long after the faults. Such a run
-	// proves no failure, so only the repeats of a failed run set it. See [Result.Patience].
+	// proves no failure, unless a run with the whole wait has had the same cause. See [Result.Patience].
 	Patience time.Duration
 
 	// Release is the commit whose commands the setup starts. It is empty for the working tree. Only runs of the

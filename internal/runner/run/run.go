@@ -40,6 +40,7 @@ type Result struct {
 	Violations    []Violation     // all that a workload has found wrong, beginning with the failure
 	Fates         []Fate          // of those violations; nil until a replay has followed their values
 	FollowWork    time.Duration   // of that replay
+	WasOverdue    bool            // the system was slow to recover, so [Config.Patience] could have ended the run
 
 	// These fields are set if the run has failed, and has a check that waits for the system to recover.
 	Patience     time.Duration // the least [Config.Patience] with which the run fails in the same way

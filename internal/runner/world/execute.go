@@ -43,6 +43,7 @@ type execution struct {
 	goroutine   error                // a callback or proc has started one
 
 	overdue    overdue
+	wasOverdue bool // at any time
 	hasGivenUp bool // the recipe's patience has ended the run
 }
 

@@ -39,6 +39,7 @@ func (e *execution) sinceQuiet(t kernel.Time) time.Duration { return t.Sub(kerne
 func (e *execution) noteOverdue() {
 	if e.OverdueSince != nil && e.OverdueSince() != e.overdue.since {
 		e.overdue = overdue{e.OverdueSince(), e.soFar()}
+		e.wasOverdue = true
 	}
 }
 
@@ -49,6 +50,7 @@ func (e *execution) soFar() kernel.Result {
 // dateBack lets a run end where its check has become overdue, if that check has failed it.
 func (e *execution) dateBack(x *Result) {
 	f := x.Failure
+	x.WasOverdue = e.wasOverdue
 	if f == nil || e.OverdueSince == nil {
 		return
 	}
