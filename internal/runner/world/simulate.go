@@ -108,6 +108,10 @@ func (e *execution) arm() {
 
 // startUp runs the start-up phase, and then arms the faults and starts the clients.
 func (e *execution) startUp() {
+	if e.Plan.MayDrawHang() { // only a connection that is watched from its start announces calls
+		stop := e.Sim.OnCall(func(kernel.Site) {})
+		defer stop()
+	}
 	if !e.Startup.Run(e.recipe.Until) {
 		return
 	}

@@ -19,11 +19,14 @@ func (p *Plan) NeedsCalls() bool {
 	hasSite := func(t fault.Trigger) bool { return t.Site != "" }
 	inFault := slices.ContainsFunc(faults, func(f fault.Fault) bool { return hasSite(f.When) })
 	inRule := slices.ContainsFunc(p.rules, func(r fault.Rule) bool {
-		isLong := fault.Rules{r}.HasLongOutages() // only the search of call sites lets a call hang for minutes
+		isLong := fault.Rules{r}.HasLongOutages() // few seeds draw such a fault, see [Plan.MayDrawHang]
 		return !isLong && slices.ContainsFunc(r.Whens, hasSite)
 	})
 	return inFault || inRule || p.Conditions.WatchesCalls
 }
+
+// MayDrawHang reports whether [Plan.Arm] may draw a long outage that waits for a call.
+func (p *Plan) MayDrawHang() bool { return p.rules.Only(fault.HoldCall).HasLongOutages() }
 
 // Survey returns the survey of the run, or nil.
 func (p *Plan) Survey() *fault.Survey { return p.survey }
