@@ -39,6 +39,8 @@ type attempt struct {
 	outcome *search.Outcome
 	took    time.Duration
 	sifted  *accept.Verdict // nil until accepted failures were looked for
+
+	freeShare float64 // of its work, for which the budget does not pay; see [waits]
 }
 
 // passed reports whether the job has passed, so that there is nothing to report.
@@ -127,7 +129,7 @@ func (l *loop) attempt(t *testing.T, r *search.Run) *attempt {
 		a.took = time.Since(began)
 		l.pace.add(a.took)
 		l.diagnose(t, r, a)
-		cpu = cputime.Used() - used
+		cpu = time.Duration(float64(cputime.Used()-used) * (1 - a.freeShare))
 	}
 	l.sweep.runs++
 	l.sweep.hasBatches = l.sweep.hasBatches || l.policy.Searches.HasEndless(a.outcome.Fitting)
@@ -151,12 +153,12 @@ func (l *loop) runHere(t *testing.T, r *search.Run, a *attempt) {
 		l.runJob(t, r, a, j, 0)
 		return
 	}
-	l.sweep.waits.budget = l.plan.Budget()
-	wasted := l.sweep.waits.run(l.kind, func(patience time.Duration) *run.Result {
+	owed, made := l.sweep.waits.run(l.kind, func(patience time.Duration) *run.Result {
 		l.runJob(t, r, a, j, patience)
 		return a.run
 	})
-	a.outcome.Work += wasted
+	a.outcome.Work += owed - a.run.Work()
+	a.freeShare = 1 - float64(owed+1)/float64(made+1)
 }
 
 // runJob fills an attempt with one run of a job.

@@ -34,7 +34,7 @@ func (s *Sweep) retryWithoutKnownFaults(t *testing.T, seed *attempt) *attempt {
 		a.recipe = s.recipe(a.job)
 		a.recipe.Silent = true
 		a.recipe.Scripted = scripted
-		wasted := s.waits.run(s.kind, func(patience time.Duration) *run.Result {
+		owed, _ := s.waits.run(s.kind, func(patience time.Duration) *run.Result {
 			config := a.recipe
 			config.Patience = patience
 			a.run = s.runner.execute(t, config)
@@ -42,7 +42,7 @@ func (s *Sweep) retryWithoutKnownFaults(t *testing.T, seed *attempt) *attempt {
 			return a.run
 		})
 		s.Summary.Retries++
-		seed.outcome.Work += a.run.Work() + wasted
+		seed.outcome.Work += owed
 		switch {
 		case a.run.Failure == nil || a.run.SetupErr != nil:
 			return nil

@@ -10,57 +10,47 @@ import (
 )
 
 // A run waits many minutes before it blames a system that does not recover. A frequent bug of that kind would use up the budget,
-// and so hide the other bugs. So once such waits have become expensive, a run ends early if it is stuck with a confirmed cause.
-// Each new cause still gets the whole wait.
-
-// waitsDivisor says for which part of the budget runs may wait in vain, before later runs end early.
-const waitsDivisor = 10
+// and so hide the other bugs. So only a new cause gets the whole wait, and the budget does not pay for it. A later run
+// ends early if it is stuck with that cause.
 
 // waits knows the causes that a whole wait has confirmed.
 type waits struct {
-	budget    time.Duration
-	inVain    time.Duration // the work of those waits
 	confirmed []finding.Cause
-	needed    time.Duration // the least [run.Config.Patience] that shows each of them
+	patience  time.Duration // the least [run.Config.Patience] that shows each of them; 0 without any
 }
 
-// patience returns the [run.Config.Patience] of the next run.
-func (w *waits) patience() time.Duration {
-	if len(w.confirmed) == 0 || w.inVain <= w.budget/waitsDivisor {
-		return 0
+// run makes a run with as little patience as its verdict allows. try returns a result that has its fates. owed is the
+// part of all that work which the budget pays for, and made is the whole work.
+func (w *waits) run(kind Kind, try func(patience time.Duration) *run.Result) (owed, made time.Duration) {
+	x := try(w.patience)
+	if x.HasGivenUp && !w.knows(causesOf(kind, x)) {
+		made, x = x.Work(), try(0)
 	}
-	return w.needed
+	made += x.Work()
+	if x.EventsInVain == 0 || x.HasGivenUp || !w.confirm(x, causesOf(kind, x)) {
+		return made, made
+	}
+	inVain := float64(x.EventsInVain) / float64(x.EventsInVain+x.End.Events)
+	return made - time.Duration(inVain*float64(x.Work()-x.FollowWork)), made
 }
 
-// run makes a run with as little patience as its verdict allows. try returns a result that has its fates. wasted is
-// the work of a first try that has not settled the verdict.
-func (w *waits) run(kind Kind, try func(patience time.Duration) *run.Result) (wasted time.Duration) {
-	x := try(w.patience())
-	if x.HasGivenUp {
-		if causes := causesOf(kind, x); len(causes) > 0 && !slices.ContainsFunc(causes, w.isNew) {
-			return 0
-		}
-		wasted, x = x.Work(), try(0)
-	}
-	if x.EventsInVain > 0 {
-		w.note(x, causesOf(kind, x))
-	}
-	return wasted
+func (w *waits) knows(causes []*report.Diagnosis) bool {
+	return len(causes) > 0 && !slices.ContainsFunc(causes, w.isNew)
 }
 
 func (w *waits) isNew(d *report.Diagnosis) bool {
 	return !d.Cause.IsOfWorkload() || !slices.ContainsFunc(w.confirmed, d.Cause.Joins)
 }
 
-func (w *waits) note(x *run.Result, causes []*report.Diagnosis) {
+// confirm takes a run that has waited to the end, and reports whether it has a new cause.
+func (w *waits) confirm(x *run.Result, causes []*report.Diagnosis) (hasNewCause bool) {
 	for _, d := range causes {
 		if d.Cause.IsOfWorkload() && w.isNew(d) {
-			w.confirmed = append(w.confirmed, d.Cause)
+			w.confirmed, hasNewCause = append(w.confirmed, d.Cause), true
+			w.patience = max(w.patience, x.Patience)
 		}
 	}
-	share := float64(x.EventsInVain) / float64(x.EventsInVain+x.End.Events)
-	w.inVain += time.Duration(share * float64(x.Work()))
-	w.needed = max(w.needed, x.Patience)
+	return hasNewCause
 }
 
 func causesOf(kind Kind, x *run.Result) []*report.Diagnosis {

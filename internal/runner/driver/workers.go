@@ -118,7 +118,7 @@ func (l *loop) askWorkers(r *search.Run) *verdict {
 // mayJudgeOtherwise reports whether a verdict depends on which failures its process had confirmed.
 // Only the confirmations of the test's own process count, so the number of workers changes no verdict.
 func (l *loop) mayJudgeOtherwise(v *verdict) bool {
-	if v.WasOverdue && l.sweep.waits.patience() > 0 {
+	if v.WasOverdue && l.sweep.waits.patience > 0 {
 		return true
 	}
 	return slices.ContainsFunc(v.Outcome.References.Suspicions, func(suspicion string) bool {
@@ -179,7 +179,7 @@ func (w *workers) callFor(r *search.Run, p *pool.Worker) callAhead {
 		delete(w.displaced, name)
 		return callAhead{name, call}
 	}
-	next := request{Run: name, Kind: r.Kind, Index: r.Index, Processors: w.processors, Patience: w.waits.patience()}
+	next := request{Run: name, Kind: r.Kind, Index: r.Index, Processors: w.processors, Patience: w.waits.patience}
 	next.Experiment, _ = json.Marshal(r.Experiment) // it has only plain values
 	return callAhead{name, w.send(p, next)}
 }
