@@ -175,6 +175,9 @@ func (l *loop) runJob(t *testing.T, r *search.Run, a *attempt, j job, patience t
 		a.job.run.Experiment, a.job.experiment, a.recipe.Experiment = made.Name(), made, made
 		a.job.name = seedJob(a.job.run).name
 	}
+	if hasWaited := a.run.HasGivenUp || a.run.EventsInVain > 0; l.sweep.onlyFinds && !hasWaited {
+		return // only a report and [waits] need the cause of a failure
+	}
 	variant.Follow(l.runner.in(t).Execute, a.recipe, a.run)
 	a.outcome.Work += a.run.FollowWork
 }
