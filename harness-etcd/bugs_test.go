@@ -25,7 +25,8 @@ func TestFindsPlantedBugs(t *testing.T) {
 		check string
 		slow  bool // only THOROUGH=1 looks for it
 	}{
-		{"NoSync", bugs{noSync: true}, revision.Monotonic, false},
+		{"NoSync", bugs{noSync: true}, "panic", false},
+		{"NoVolume", bugs{noVolume: true}, revision.Monotonic, false},
 		{"Alone", bugs{alone: true}, revision.Agree, true},
 		{"NewPort", bugs{newPort: true}, "the servers recover", true},
 		{"LocalReads", bugs{localReads: true}, "operations are linearizable", true},
@@ -51,7 +52,8 @@ func TestFindsPlantedBugs(t *testing.T) {
 
 // bugs are mistakes in the configuration of members, and in the client library.
 type bugs struct {
-	noSync      bool // acknowledge writes that are not on disk
+	noSync      bool // never sync, so a power loss tears the database
+	noVolume    bool // a single member keeps its data in a folder that a restart empties
 	alone       bool // n1 does not know the other members
 	newPort     bool // listen at another port after a restart
 	localReads  bool // read registers from any member, without asking the leader
@@ -71,6 +73,9 @@ func (b bugs) config(s settings, name string) map[string]any {
 	}
 	if _, err := os.Stat(dir); err == nil {
 		b.hasRestarted.Store(true)
+		if b.noVolume && s.Members == 1 {
+			_ = os.RemoveAll(dir)
+		}
 		if b.newPort {
 			config["listen-peer-urls"] = "http://0.0.0.0:2381"
 		}
