@@ -10,17 +10,17 @@ var etcdUnpinned = []string{"google.golang.org/grpc"}
 var etcdBugs = []bug{
 	{
 		Name: "etcd-early-answer", Short: "etcd v3.5.4 confirms a write before it is on disk", What: "a single member confirms a write before it is on disk",
-		Harness: "harness-etcd", Test: "TestCluster", Failure: "revisions never go back", Setting: "Members:1", Seed: 113,
+		Harness: "harness-etcd", Test: "TestCluster", Failure: "revisions never go back", Setting: "Members:1",
 		Module: "go.etcd.io/etcd/server/v3", With: "v3.5.4", Without: "v3.5.5", Clean: "v3.7.4", Together: etcdModules, Unpinned: etcdUnpinned,
 	},
 	{
 		Name: "etcd-skipped-entry", What: "a member skips an entry after a crash, and differs from the others",
-		Harness: "harness-etcd", Test: "TestCluster", Failure: `"members agree" failed`, Setting: "Defragment:false", Seed: 120,
+		Harness: "harness-etcd", Test: "TestCluster", Failure: `"members agree" failed`, Setting: "Defragment:false",
 		Module: "go.etcd.io/etcd/server/v3", With: "v3.5.2", Without: "v3.5.3", Clean: "v3.7.4", Together: etcdModules, Unpinned: etcdUnpinned,
 	},
 	{
 		Name: "etcd-defragmentation", What: "a member that crashes while it is defragmented differs from the others",
-		Harness: "harness-etcd", Test: "TestCluster", Failure: `"members agree" failed`, Setting: "Defragment:true", Seed: 168,
+		Harness: "harness-etcd", Test: "TestCluster", Failure: `"members agree" failed`, Setting: "Defragment:true",
 		Module: "go.etcd.io/etcd/server/v3", With: "v3.5.5", Without: "v3.5.6", Clean: "v3.7.4", Together: etcdModules, Unpinned: etcdUnpinned,
 	},
 	{
@@ -28,4 +28,15 @@ var etcdBugs = []bug{
 		Harness: "harness-etcd", Test: "TestStaleRead", Failure: "revisions never go back",
 		Module: "go.etcd.io/etcd/server/v3", With: "v3.6.8", Without: "v3.6.9", Together: etcdModules, Unpinned: etcdUnpinned,
 	},
+	etcdCommand("etcd-watch-goes-back", "a watch repeats old changes after its member has got a snapshot (issue 15271)", "gets a change again", "v3.5.8"),
+	etcdCommand("etcd-slow-watch", "a slow watch skips changes that were compacted, without an error (issue 17529)", " skipped ", "v3.5.13"),
+}
+
+// etcdCommand returns a bug that one short test finds in the command etcd of v3.5.7.
+func etcdCommand(name, what, failure, without string) bug {
+	return bug{
+		Name: name, What: what,
+		Harness: "harness-etcd/testdata/command", Test: "TestCommand", IsCommand: true, Failure: failure,
+		Module: "go.etcd.io/etcd/server/v3", With: "v3.5.7", Without: without, Together: etcdModules, Unpinned: etcdUnpinned,
+	}
 }

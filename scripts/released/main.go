@@ -21,7 +21,7 @@ import (
 )
 
 func main() {
-	r := runner{passed: map[string]bool{}}
+	r := runner{passed: map[string]bool{}, searched: map[string]*commandSearch{}}
 	list := flag.Bool("list", false, "list the bugs")
 	docs := flag.Bool("docs", false, "print the tables for the docs")
 	flag.IntVar(&r.find, "find", 2000, "run so many seeds at most to find a bug; 0 runs none")
@@ -54,11 +54,9 @@ func run(r *runner, names []string) error {
 	if r.faultline, err = buildCommand(r.workspace, r.dir); err != nil {
 		return err
 	}
+	r.wanted = slices.DeleteFunc(slices.Clone(bugs), func(b bug) bool { return len(names) > 0 && !slices.Contains(names, b.Name) })
 	failed := 0
-	for _, b := range bugs {
-		if len(names) > 0 && !slices.Contains(names, b.Name) {
-			continue
-		}
+	for _, b := range r.wanted {
 		start := time.Now()
 		result, err := r.prove(b)
 		if err != nil {

@@ -18,10 +18,16 @@ type runner struct {
 	pass      int    // seeds without it
 	shrink    time.Duration
 	passed    map[string]bool // releases that have passed
+
+	wanted   []bug
+	searched map[string]*commandSearch // by the test and the release
 }
 
 // prove runs a test with the bug and without it, and describes the results.
 func (r *runner) prove(b bug) (string, error) {
+	if b.IsCommand {
+		return r.findsInCommand(b)
+	}
 	var results []string
 	small := ""
 	if r.find > 0 {

@@ -7,14 +7,17 @@ import (
 	"strings"
 )
 
-// bug is a published bug that a harness finds in the last release that has it, and not in the
-// first one without it.
+// bug is a published bug that a harness finds in a release that has it, and not in the first one
+// without it.
 type bug struct {
 	Name    string // for the command line
 	Short   string // what happens in which release, for the README; "" if it is not there
 	What    string // happens
 	Harness string // folder of the package with the test
 	Test    string // name of the test; "" for TestStore
+	// IsCommand says that the test runs Module as a command, and makes its own search as a user's test does. It
+	// has other bugs in all of these releases, so it is run only with the version With.
+	IsCommand bool
 
 	Module        string
 	With, Without string   // versions with the bug and without it
@@ -24,7 +27,6 @@ type bug struct {
 
 	Failure string // part of the output with the bug
 	Setting string // of the failing seed, which rules out another bug with the same Failure; "" for any
-	Seed    int    // known to find a rare bug, so the search tries it first; 0 for none
 }
 
 func (b bug) test() string { return "^" + cmp.Or(b.Test, "TestStore") + "$" }

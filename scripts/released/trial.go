@@ -37,18 +37,8 @@ type trial struct {
 
 // search runs the seeds 1, 2, … up to last until one fails as the bug does. Old versions have
 // several bugs, so it collects other failures and goes on. It runs some seeds at a time, and then
-// twice as many, because each start of the test takes time. The bug's own Seed goes first.
+// twice as many, because each start of the test takes time.
 func (t *trial) search(last int) (found *failure, others []failure, err error) {
-	if seed := t.bug.Seed; seed > 0 {
-		// A seed can come to mean another run. Then the search below finds a new one.
-		failures, err := t.run(seed, seed, 0)
-		if err != nil {
-			return nil, nil, err
-		}
-		if len(failures) > 0 && failures[0].is(t.bug) {
-			return &failures[0], nil, nil
-		}
-	}
 	for first, some := 1, 10; first <= last; first, some = first+some, 2*some {
 		failures, err := t.run(first, min(first+some-1, last), 0)
 		if err != nil {
@@ -87,7 +77,11 @@ func (r *runner) prepare(b bug, version string) (*trial, error) {
 	if err := r.write(t.mod(), b, version); err != nil {
 		return nil, err
 	}
-	if out, err := t.command(nil, "go", "list", "-mod=mod", "-modfile="+t.mod(), "-deps", "-test", "."); err != nil { // completes go.mod and go.sum
+	list := []string{"list", "-mod=mod", "-modfile=" + t.mod(), "-deps", "-test", "."}
+	if b.IsCommand {
+		list = append(list, b.Module)
+	}
+	if out, err := t.command(nil, "go", list...); err != nil { // completes go.mod and go.sum
 		return nil, fmt.Errorf("%s %s does not fit the harness: %w\n%s", b.Module, version, err, out)
 	}
 	// go test would compile the release twice, with the simulated runtime and without it.
@@ -249,6 +243,11 @@ func (r *runner) write(name string, b bug, version string) error {
 			return err
 		}
 		if err := f.AddReplace(path, "", path, version); err != nil { // also if another module wants a newer one
+			return err
+		}
+	}
+	if b.IsCommand {
+		if err := f.AddTool(b.Module); err != nil {
 			return err
 		}
 	}
