@@ -19,7 +19,11 @@ type horizon struct {
 }
 
 func (h *horizon) merge(o horizon) {
+	const never = 10 * 365 * 24 * time.Hour // gRPC turns a timer off with such a length
 	for _, t := range o.Timers {
+		if t.Length > never {
+			continue
+		}
 		if i := slices.IndexFunc(h.Timers, func(own simgo.Timer) bool { return own.At == t.At }); i >= 0 {
 			h.Timers[i].Length = min(h.Timers[i].Length, t.Length)
 		} else {
