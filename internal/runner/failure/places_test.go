@@ -39,3 +39,13 @@ func TestWaitsTellFailuresApart(t *testing.T) {
 	check(simgo.KindLeak, "kv.flush", other("kv.watch"), other("kv.flush"))
 	check(simgo.KindLeak, "crypto/tls.wait", waits("crypto/tls.wait", filepath.ToSlash(library), false))
 }
+
+func TestPlaceOfPanicHasNoArguments(t *testing.T) {
+	for _, arguments := range []string{"()", "(...)", "(0xc000123450, {0x136c4ff?, 0x5})"} {
+		stack := "goroutine 7 [running]:\nexample.com/kv.(*Store).open" + arguments + "\n\t/kv/store.go:12 +0x45\n"
+		got := Places(&kernel.Failure{Kind: kernel.KindPanic, Stack: stack})
+		if want := (runtime.Frame{Function: "example.com/kv.(*Store).open", File: "/kv/store.go", Line: 12}); len(got) != 1 || got[0] != want {
+			t.Errorf("with the arguments %s, the places are %+v; want %+v", arguments, got, want)
+		}
+	}
+}

@@ -52,14 +52,16 @@ func racingFunctions(stacks string) string {
 	return strings.Join(names, " and ")
 }
 
-// underTest returns the frames under test in the stack of a [simgo.Goroutine], the innermost first.
-// Such a stack has no arguments.
+// printedArguments matches what follows the name of a function in the stack of a panic. It has addresses, which differ between runs.
+var printedArguments = regexp.MustCompile(`\([^()]*\)$`)
+
+// underTest returns the frames under test in the stack of a panic or of a [simgo.Goroutine], the innermost first.
 func underTest(stack string) (frames []runtime.Frame) {
 	lines := strings.Split(strings.TrimRight(stack, "\n"), "\n")
 	for ; len(lines) >= 2 && strings.HasPrefix(lines[1], "\t"); lines = lines[2:] {
 		place := strings.TrimSpace(lines[1])
 		colon := max(strings.LastIndexByte(place, ':'), 0)
-		f := runtime.Frame{Function: lines[0], File: place[:colon]}
+		f := runtime.Frame{Function: printedArguments.ReplaceAllString(lines[0], ""), File: place[:colon]}
 		if _, _ = fmt.Sscanf(place[colon:], ":%d", &f.Line); simgo.UnderTest(f) {
 			frames = append(frames, f)
 		}
