@@ -89,6 +89,9 @@ func (r *Runtime) Command(name string, launch func() Launch) (kernel.Factory, er
 // initializeCommand initializes the packages that a command imports.
 func (p *Process) initializeCommand() {
 	os.Args = append(os.Args, p.launch.Args...)
+	if testingVariable != nil { // some programs do not sync their files in a test
+		*testingVariable = "0"
+	}
 	door.initDone() // the test's package is not among them
 	var err error
 	if p.launch.Prepare != nil {

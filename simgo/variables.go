@@ -39,6 +39,9 @@ var separateVariables = sync.OnceValues(func() (packages []int, err error) {
 		return nil, err
 	}
 	programs, shared := list.divide(tests)
+	if i := slices.IndexFunc(list, func(s symbol) bool { return s.name == testingSymbol }); i >= 0 {
+		testingVariable = (*string)(pointer(list[i].at))
+	}
 	noteUses(programs)
 	door.separate(programs, shared)
 	if debugger.Attached() {
@@ -211,8 +214,14 @@ func pointer(at uintptr) unsafe.Pointer { return *(*unsafe.Pointer)(unsafe.Point
 var processVariables = map[string]bool{
 	"crypto/rand.Reader": true, "net.DefaultResolver": true, "os.Args": true, "os.Stderr": true, "os.Stdin": true, "os.Stdout": true,
 	"os/user.cache": true, "runtime.simSettings": true, "runtime/pprof.profiles": true, "runtime/pprof.simProfile": true,
-	"syscall.origRlimitNofile": true, "syscall.SocketDisableIPv6": true, "time.Local": true,
+	"syscall.origRlimitNofile": true, "syscall.SocketDisableIPv6": true, testingSymbol: true, "time.Local": true,
 }
+
+// testingSymbol is the variable behind [testing.Testing].
+const testingSymbol = "testing.testBinary"
+
+// testingVariable points at that variable once the variables are separated. It is nil if the binary has none.
+var testingVariable *string //faultline:allow package-var the variables of a binary are separated once
 
 // isProgramVariable reports whether a symbol is a variable that every process has for
 // itself.

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -26,6 +27,19 @@ func TestBuildDirective(t *testing.T) {
 		fetch(w, &got, "app/build")
 	})
 	equal(t, got, "production, 1.4 beta, fox")
+}
+
+func TestCommandIsNoTest(t *testing.T) {
+	var got []string
+	run(t, func(w *faultline.World) {
+		w.Command("app", stamped)
+		w.GoServer("fake", func(*faultline.Node) {
+			serve := func(out http.ResponseWriter, _ *http.Request) { _, _ = fmt.Fprint(out, testing.Testing()) }
+			panic(http.ListenAndServe(":80", http.HandlerFunc(serve)))
+		})
+		fetch(w, &got, "app/testing", "fake/testing", "app/testing")
+	})
+	equal(t, append(got, strconv.FormatBool(testing.Testing())), "false", "true", "false", "true")
 }
 
 func TestClearEnv(t *testing.T) {

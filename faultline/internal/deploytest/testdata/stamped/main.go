@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"os"
 	"slices"
+	"testing"
 
 	"github.com/hmdsefi/faultline/faultline/internal/deploytest/testdata/stamped/release"
 )
@@ -22,6 +23,7 @@ func main() {
 	http.HandleFunc("/build", func(w http.ResponseWriter, _ *http.Request) {
 		fmt.Fprintf(w, "%s, %s, %s", mode, version, release.Name)
 	})
+	http.HandleFunc("/testing", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, testing.Testing()) })
 	http.HandleFunc("/env", func(w http.ResponseWriter, _ *http.Request) {
 		fmt.Fprint(w, os.Getenv("GIVEN"), " ", slices.Contains(os.Environ(), "STRAY=1"))
 	})
