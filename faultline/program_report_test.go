@@ -129,6 +129,12 @@ func TestFailureNamesRefusedCalls(t *testing.T) {
 		{"a system call", "made the system call chroot, which failed with ENOSYS (1 time), first at program_report_test.go:", func() error { return syscall.Chroot("/tmp") }},
 		{"the same", "function not implemented (not simulated: the system call chroot; leave it out in the test", func() error { return syscall.Chroot("/tmp") }},
 		{"a file", "n1 asked for the file /proc/vmstat (1 time), first at program_report_test.go:", func() error { _, err := os.ReadFile("/proc/vmstat"); return err }},
+		{"many files", "programs asked for the files /sys/0, /sys/1, /sys/2 and 2 more (5 times), first at program_report_test.go:", func() (err error) {
+			for i := range 5 {
+				_, err = os.ReadFile(fmt.Sprint("/sys/", i))
+			}
+			return err
+		}},
 		{"a call that callers do without", "function not implemented; it has no reason", func() error {
 			const pidfdOpen = 434
 			_ = syscall.Chroot("/tmp")

@@ -56,7 +56,7 @@ func (p *Set) explainFailure() {
 		p.remarkOnRefusals()
 		return
 	}
-	for _, r := range mergeRefusals(p.Files.Refused()) {
+	for _, r := range joinMissingFiles(mergeRefusals(p.Files.Refused())) {
 		said := strings.Contains(f.Message, r.Do) // by the text of the error
 		did := "made the system call " + r.Call + ", which failed with ENOSYS"
 		if r.What != "" {
@@ -105,6 +105,33 @@ func mergeRefusals(list []gofs.Refusal) (merged []gofs.Refusal) {
 		merged[i].Times += r.Times
 	}
 	return merged
+}
+
+// joinMissingFiles makes one refusal of many missing files. A program that looks for the limits of its container asks for
+// several, and would bury the cause of each failure.
+func joinMissingFiles(list []gofs.Refusal) (joined []gofs.Refusal) {
+	const mostFiles = 3
+	var missing []gofs.Refusal
+	for _, r := range list {
+		if r.IsMissingFile {
+			missing = append(missing, r)
+		} else {
+			joined = append(joined, r)
+		}
+	}
+	if len(missing) <= mostFiles {
+		return list
+	}
+	all := missing[0]
+	var names []string
+	for _, r := range missing {
+		names = append(names, strings.TrimPrefix(r.What, "the file "))
+	}
+	for _, r := range missing[1:] {
+		all.Times += r.Times
+	}
+	all.Node, all.What = "programs", "the files "+human.List(names, mostFiles)
+	return append(joined, all)
 }
 
 // describeExit says how a program has ended by itself, or nothing if that is no surprise.
