@@ -81,6 +81,7 @@ func (s Stream) addTo(c *cluster) error {
 	case s.FromNow && c.hasCallbacks:
 		return errors.New("Stream.FromNow needs a subscription that lasts, and with callback nodes Subscribe must return; let it begin at a position")
 	}
+	c.parts.LastingCalls = append(c.parts.LastingCalls, subscribeFunction.name)
 	return c.addObject(&stream{Stream: s, cluster: c}, fmt.Sprint(s.requests, s.Delete != nil, s.FromNow), publishFunction)
 }
 

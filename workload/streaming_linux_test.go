@@ -5,7 +5,10 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"os"
+	"os/exec"
 	"strconv"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -212,5 +215,28 @@ func TestStreamsSetsAndTransactionsOverHTTP(t *testing.T) {
 				)
 			})
 		})
+	}
+}
+
+func TestSubscribersFromNow(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds a test binary with the simulated runtime")
+	}
+	faultline.Run(t, faultline.Options{Seeds: 30, Duration: time.Second}, func(w *faultline.World) {
+		addBroker(w, brokerDesign{format: jsonLine})
+		opt := workload.Options{Takeover: time.Second / 2, LargestValue: 256}
+		workload.Add(w, opt, api.Stream("PUT /stream/{key}", "GET /stream", "rev"))
+		w.Faults(nil)
+	})
+}
+
+// A subscription from now never returns if all is well.
+func TestOpenSubscriptionsAreNotIdle(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds a test binary with the simulated runtime")
+	}
+	out, err := exec.Command(os.Args[0], "-test.v", "-test.run=^TestSubscribersFromNow$").CombinedOutput()
+	if err != nil || strings.Contains(string(out), "tested nothing") {
+		t.Errorf("want a pass without a warning (%v):\n%s", err, out)
 	}
 }

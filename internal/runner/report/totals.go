@@ -53,7 +53,8 @@ func TotalsOf(x *run.Result) Totals {
 		if began := op.Invoke.Time; began >= phase.Min && began < phase.Max {
 			count(&did.UnderFaults, op.Status)
 		}
-		did.addCalls(callStats{op.Function, 1, op.Status == history.OK, nil})
+		isLasting := op.Status == history.Pending && slices.Contains(x.System.Tally.LastingCalls, op.Function)
+		did.addCalls(callStats{op.Function, 1, op.Status == history.OK || isLasting, nil})
 	}
 	for i := range did.Calls {
 		did.Calls[i].countErrors(x.System.History)

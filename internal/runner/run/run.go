@@ -157,6 +157,7 @@ type Tally struct {
 	Refusal      string            // why the simulation could not go on with that test; may be empty
 	Checked      bool              // there are checks that can fail
 	Checks       []string          // the names of the declared checks, sorted
+	LastingCalls []string          // the functions of the history whose calls go on while all is well, such as a subscription
 	Unused       []string          // warnings of what the setup has and no fault uses
 	Restarts     []RestartsCheck   // checks that run only at certain moments
 	Exceptions   []Exception       // results that checks have tolerated

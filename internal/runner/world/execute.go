@@ -175,6 +175,7 @@ func (e *execution) result() *Result {
 		Budget:        e.Budget,
 		Promises:      e.Promises,
 		HasColdStarts: e.Startup.Exists() && e.recipe.Options.ColdStarts > 0,
+		Tally:         run.Tally{LastingCalls: e.LastingCalls},
 		Evidence:      run.Evidence{Descriptions: e.Descriptions, Groups: e.Machines.Groups(), Disks: e.Machines.Disks},
 	}
 	x.SetupErr = cmp.Or(e.Sim.Err(), e.Programs.Refusal(), e.goroutine)

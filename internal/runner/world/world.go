@@ -93,6 +93,8 @@ type World struct {
 	Budget time.Duration
 	// Promises becomes [run.System.Promises].
 	Promises []string
+	// LastingCalls becomes [run.Tally.LastingCalls].
+	LastingCalls []string
 
 	failStops []func(n *kernel.Node, message string) bool
 
