@@ -125,6 +125,7 @@ type Runtime struct {
 	brokenReads    []BrokenRead
 	isTraced       bool // the run has a full trace
 	observed       observed
+	handlers       handlers
 	databases      databases
 	exits          []Exit
 	warnings       []Warning
@@ -256,6 +257,7 @@ func (r *Runtime) close() {
 		p.end()
 	}
 	r.live = nil
+	r.handlers.end()
 	r.newTimers = door.newTimers()
 	r.keepAlternatives()
 	r.endStrays()

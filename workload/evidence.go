@@ -3,6 +3,7 @@ package workload
 import (
 	"cmp"
 	"errors"
+	"math"
 	"slices"
 
 	"github.com/hmdsefi/faultline/check/linear"
@@ -153,6 +154,7 @@ func (c *cluster) violationOf(found verdict) run.Violation {
 	if v.Damage == finding.Outage {
 		v.Others = d.calls(d.failedCalls())
 		v.LastSuccess = d.call(d.lastSuccess(v.Others))
+		d.addSamples(&v)
 		return v
 	}
 	if t, ok := d.findTear(found); ok {
@@ -164,5 +166,39 @@ func (c *cluster) violationOf(found verdict) run.Violation {
 	}
 	d.addRepeat(&v)
 	d.addGists(&v)
+	d.addSamples(&v)
 	return v
+}
+
+// addSamples gives the calls of a violation their [run.Call.Sample].
+func (d *dossier) addSamples(v *run.Violation) {
+	samples := d.loneCalls()
+	calls := []*run.Call{v.Witness, v.Missed, v.Shown}
+	for i := range v.Others {
+		calls = append(calls, &v.Others[i])
+	}
+	for _, c := range calls {
+		if c != nil && !c.IsDelivery {
+			c.Sample = d.call(samples[c.Function])
+		}
+	}
+}
+
+// loneCalls returns, for each function, the first success that overlaps no other call of its client.
+func (d *dossier) loneCalls() map[string]*history.Operation {
+	lone, busyUntil := map[string]*history.Operation{}, map[string]uint64{}
+	candidates := map[string]*history.Operation{} // the latest call of each client, if that client was idle before it
+	for _, r := range d.cluster.records {
+		isIdle := busyUntil[r.Process] < r.Invoke.Event
+		if before := candidates[r.Process]; before != nil && isIdle && before.Status == history.OK {
+			lone[before.Function] = cmp.Or(lone[before.Function], before)
+		}
+		if candidates[r.Process] = nil; isIdle {
+			candidates[r.Process] = r.Operation
+		}
+		if busyUntil[r.Process] = max(busyUntil[r.Process], r.Return.Event); !r.Done() {
+			busyUntil[r.Process] = math.MaxUint64
+		}
+	}
+	return lone
 }

@@ -13,11 +13,13 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/world/machines"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo"
 )
 
 // Follower watches one run. It never changes that run.
 type Follower struct {
 	machines   *machines.Set
+	programs   *simgo.Runtime // nil without programs
 	violations []run.Violation
 	isClient   map[string]bool
 
@@ -66,8 +68,9 @@ type sighting struct {
 }
 
 // Follow begins to watch a world whose setup has ended. violations come from an earlier run of the same schedule.
-func Follow(m *machines.Set, violations []run.Violation) *Follower {
-	f := &Follower{machines: m, violations: violations, isClient: map[string]bool{}}
+// programs may be nil.
+func Follow(m *machines.Set, programs *simgo.Runtime, violations []run.Violation) *Follower {
+	f := &Follower{machines: m, programs: programs, violations: violations, isClient: map[string]bool{}}
 	for _, client := range m.Group(machines.Clients) {
 		f.isClient[client.Name()] = true
 	}
@@ -89,6 +92,9 @@ func (f *Follower) add(v *run.Violation) {
 		end = max(end, c.Return.Event)
 		if c.Done() {
 			f.wire.calls = append(f.wire.calls, c)
+		}
+		if c.Sample != nil {
+			f.wire.samples = append(f.wire.samples, *c.Sample)
 		}
 		if c.Delivered != "" {
 			f.wire.feeds = append(f.wire.feeds, &feed{call: c, value: newValue(c.Delivered, 0)})

@@ -2,6 +2,7 @@ package fate
 
 import (
 	"bytes"
+	"cmp"
 	"reflect"
 	"runtime"
 	"slices"
@@ -24,6 +25,9 @@ type wire struct {
 	sends []send     // of servers, during those calls
 	reads []read     // likewise
 	feeds []*feed
+
+	samples []run.Call // show which handlers serve such calls
+	returns []handled  // of the handlers of both kinds of call
 
 	requests map[int]channel    // over which a call has last sent its value, by the call's ID
 	tails    map[channel][]byte // the last bytes that were read, because a value can be split between two reads
@@ -82,6 +86,7 @@ func (f *Follower) noteTransfer(t stream.Transfer) {
 		return
 	}
 	c := channel{t.Connection, t.Peer, t.Node}
+	f.watchHandlers(c)
 	tail := f.wire.tails[c]
 	data := slices.Concat(tail, t.Data)
 	f.wire.tails[c] = bytes.Clone(data[max(len(data)-tailSize, 0):])
@@ -255,6 +260,7 @@ func (w *wire) responseTo(call *run.Call) (r response, ok bool) {
 	})
 	if ok = len(candidates) > 0; ok {
 		r.send = slices.MaxFunc(candidates, func(a, b send) int { return slices.Compare(w.likelihood(a, call), w.likelihood(b, call)) })
+		r.code = cmp.Or(w.handlerOf(r.send, call), r.code)
 	}
 	if original, isRelayed := last(during, func(s send) bool { return r.relays(s, during) && w.lastRead(s, r.event) > 0 }); ok && isRelayed {
 		return response{original, r.from}, true

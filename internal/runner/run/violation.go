@@ -42,6 +42,8 @@ type Call struct {
 	// Gist says what matters in a long output, such as "17 values, but not entry-c3-16z". It may be empty.
 	Gist string
 
+	// Sample is a call of the same function during which its client has made no other call. It may be nil.
+	Sample *Call
 	// Delivered is the value of a delivery. It is empty for a delete.
 	Delivered string
 

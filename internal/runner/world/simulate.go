@@ -67,7 +67,7 @@ func (e *execution) build() (ok bool) {
 	e.Checks.EndSetup()
 	e.watchCalls()
 	if len(e.recipe.Follow) > 0 {
-		e.follower = fate.Follow(e.Machines, e.recipe.Follow)
+		e.follower = fate.Follow(e.Machines, e.Programs.Runtime, e.recipe.Follow)
 	}
 	if e.Startup.Exists() {
 		e.Startup.Arm(e.recipe.isFirstStart)

@@ -64,6 +64,8 @@ type simGoroutine struct {
 	callers         simCallers               // that it works for, see sim_callers.go
 	lastOwn         simCallers               // the latest callers that were on its own stack
 	startedFor      simCallers               // its first callers
+	watch           uint32                   // that reports its allocations, or 0; see sim_allocations.go
+	watchOfChildren uint32                   // likewise, for the goroutines that it starts
 	actsFor         simWho                   // the author of the latest job that it was given, see simActor
 	request         uintptr                  // see simReadFor
 	firstGo         uintptr                  // see simFirstGoStatement
@@ -94,6 +96,7 @@ func simInherit(newg, parent *g) {
 		process:  parent.sim.process,
 		isRunner: parent.sim.isRunner,
 		task:     parent.sim.task,
+		watch:    parent.sim.watchOfChildren,
 		fromInit: newg.bubble == nil && parent.simWorksForInit(),
 	}
 	newg.sim.woken = newg.sim.fromInit && parent == getg().m.g0 // a timer has started it
