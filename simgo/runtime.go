@@ -126,6 +126,7 @@ type Runtime struct {
 	isTraced       bool // the run has a full trace
 	observed       observed
 	handlers       handlers
+	endVisits      func() // see KeepVisits; may be nil
 	databases      databases
 	exits          []Exit
 	warnings       []Warning
@@ -253,6 +254,9 @@ func (r *Runtime) open() {
 
 // close ends all programs.
 func (r *Runtime) close() {
+	if r.endVisits != nil {
+		r.endVisits()
+	}
 	for _, p := range r.live {
 		p.end()
 	}

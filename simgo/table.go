@@ -164,7 +164,8 @@ const (
 
 // alternative is a choice that a run could have made.
 type alternative struct {
-	key, path      uint64 // the path is a hash of the run's decisions up to this choice
+	key, path      uint64  // the path is a hash of the run's decisions up to this choice
+	line           uintptr // of a listed visit: the innermost return address in the user's code, or 0
 	process, value uint32
 	kind, cost     uint8
 }
@@ -473,4 +474,4 @@ type who struct {
 	ordinal uint32  // in its process, from 1
 }
 
-const tableVersion uint64 = 0x5dd54c633ea70081
+const tableVersion uint64 = 0x72ace083ed0d5d5f

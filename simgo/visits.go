@@ -44,3 +44,24 @@ func (r *Runtime) StallsAtVisits(length time.Duration) (stalls []kernel.Choice) 
 	}
 	return stalls
 }
+
+// Visit is a line at which a goroutine synchronizes.
+type Visit struct {
+	Line  kernel.Frame  // the innermost of the user's lines
+	Stall kernel.Choice // see [Runtime.StallsAtVisits]
+}
+
+// KeepVisits is like [Runtime.AllowVisits], and also calls f with the list when the run ends.
+func (r *Runtime) KeepVisits(stall time.Duration, f func([]Visit)) {
+	r.AllowVisits()
+	r.endVisits = func() {
+		var visits []Visit
+		listed, _ := door.alternatives()
+		for i, c := range r.StallsAtVisits(stall) {
+			if lines := linesOf([]uintptr{listed[i].line}, 1, isUsersFrame); len(lines) > 0 {
+				visits = append(visits, Visit{lines[0], c})
+			}
+		}
+		f(visits)
+	}
+}

@@ -39,6 +39,7 @@ type suspect struct {
 	isOfCluster bool // its test has a workload
 
 	passes int         // the runs that have not shown it
+	stalls int         // further such runs, see [Sweep.retryWithStalls]
 	proof  string      // says how it has failed again; empty unless it is still there
 	seen   failureName // that failure
 	doubt  string      // says why a pass would mean nothing; may be empty
@@ -139,7 +140,7 @@ func (s *suspect) verdict() (verdict, reason string) {
 	case s.passes <= 0:
 		return recheck.Unclear, "all its runs end in other findings; fix those first"
 	case s.isOfCluster:
-		return recheck.NotSeen, "it is absent from " + human.Plural(s.passes, "run") + " with its faults"
+		return recheck.NotSeen, s.tried()
 	}
 	return recheck.Fixed, "it is absent from " + human.Plural(s.passes, "run")
 }
@@ -153,6 +154,7 @@ func (s *Sweep) recheck() {
 		isDone := false
 		s.T.Run(fmt.Sprint("finding=", i+1), func(t *testing.T) {
 			s.retry(t, sus)
+			s.retryWithStalls(t, sus)
 			isDone = s.CanRepeat()
 		})
 		if !isDone {

@@ -54,7 +54,15 @@ type Config struct {
 	Follow       []Violation         // of an earlier run of this schedule; their values are followed
 	Alternatives *simgo.Alternatives // receives what a replay could have chosen; may be nil
 	ListsVisits  bool                // see simgo.Runtime.AllowVisits
+	Visits       *Visits             // receives the lines at which a replay could stall; may be nil
 	Overtime     *Overtime           // lets the run go on after a deadline, and receives the result; may be nil
+}
+
+// Visits asks for the lines at which the programs of a replay synchronize.
+type Visits struct {
+	From  kernel.Time
+	Stall time.Duration // how long the stalls in the list take
+	List  []simgo.Visit
 }
 
 // Name returns the name of a run that is no replay.

@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"bytes"
 	"encoding/json"
 	"flag"
 	"fmt"
@@ -265,4 +266,31 @@ func TestTornTransactionNamesItsParts(t *testing.T) {
 		lineWith(t, "tears")+` +caller `,
 		`1  torn transaction +\S+ +Transactions: the server has stored only a part`,
 	)
+}
+
+func TestRecheckOpensTheGapOfAHalfFix(t *testing.T) {
+	faultline.ContinueSimulated(t)
+	root := t.TempDir()
+	output := runLedger(t, "wide gap", "FAULTLINE_ARTIFACTS="+root)
+	wantPatterns(t, output, `TestLedger: [12] findings?`, `1  a subscriber misses a change +ledger_linux_test.go:\d+ +Stream: the server has it`)
+	lists, _ := filepath.Glob(filepath.Join(root, "*", "*", "recheck.json"))
+	if len(lists) != 1 {
+		t.Fatalf("the search has written %d lists of findings", len(lists))
+	}
+	pretendEdit(t, lists[0])
+	wantPatterns(t, runLedger(t, "short gap", "FAULTLINE_RECHECK="+lists[0]), `finding 1: still there: it fails with a stall at ledger_linux_test.go`)
+	wantPatterns(t, runLedger(t, "no bug", "FAULTLINE_RECHECK="+lists[0]),
+		`finding 1: not seen: it is absent from \d+ runs with its faults, and from \d+ with a stall in ledger_linux_test.go`)
+}
+
+// pretendEdit makes a list of findings look as if another program had written it.
+func pretendEdit(t *testing.T, path string) {
+	t.Helper()
+	list, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(path, bytes.Replace(list, []byte(`"binary":"`), []byte(`"binary":"0`), 1), 0o600); err != nil {
+		t.Fatal(err)
+	}
 }

@@ -185,6 +185,14 @@ func (p *Set) Configure(c run.Config, maxDelay time.Duration) {
 	if c.ListsVisits {
 		p.Runtime.AllowVisits()
 	}
+	if v := c.Visits; v != nil {
+		p.Runtime.KeepVisits(v.Stall, func(list []simgo.Visit) { v.List = list })
+		p.sim.Observe(func(*kernel.Node) {
+			if p.sim.Now() >= v.From {
+				p.Runtime.BeginVisits()
+			}
+		})
+	}
 	if c.Alternatives != nil {
 		p.Runtime.ListAlternatives(c.Alternatives)
 	}

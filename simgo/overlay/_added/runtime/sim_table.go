@@ -165,7 +165,8 @@ const (
 
 // simAlternative is a choice that a run could have made.
 type simAlternative struct {
-	key, path      uint64 // the path is a hash of the run's decisions up to this choice
+	key, path      uint64  // the path is a hash of the run's decisions up to this choice
+	line           uintptr // of a listed visit: the innermost return address in the user's code, or 0
 	process, value uint32
 	kind, cost     uint8
 }

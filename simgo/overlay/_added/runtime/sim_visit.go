@@ -219,7 +219,9 @@ func simListVisit(gp *g, v *simVisits) {
 		}
 	}
 	e.path = lines
-	e.add(gp, v.key, simChooseStall, 0, simPreempts)
+	if e.add(gp, v.key, simChooseStall, 0, simPreempts); !e.partial {
+		e.list[e.listed-1].line = callers[0]
+	}
 }
 
 // simTag is the value of a switch to a goroutine. It is never 0.
