@@ -178,6 +178,8 @@ func (f *Follower) searchCache(v *value, n *kernel.Node, gone artifact.SightingK
 	case c.cached.Path != "" && spot.Path == "":
 		f.note(v, sighting{kind: gone, node: n.Name(), file: c.cached.Path, code: code})
 		c.isExpected = false
+	case c.cached.Path != spot.Path:
+		v.moves = append(v.moves, sighting{moment: f.now(), node: n.Name(), file: spot.Path})
 	}
 	c.cached = spot
 }

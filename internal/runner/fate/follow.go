@@ -55,6 +55,7 @@ type value struct {
 	patterns     [][]byte
 	since, until uint64 // the events between which it is followed
 	sightings    []sighting
+	moves        []sighting         // to another file of the same disk, as by a rename
 	receivers    []string           // have got it from another server; only until values are known to show
 	copies       map[string]*copies // by node
 }

@@ -229,7 +229,7 @@ func (q *inquiry) judgeShown(v *value) bool {
 	if q.valueOf(q.Missed) == nil {
 		q.tellWrite(q.Shown, v)
 	}
-	if gone, back, ok := v.comeback(since, q.wrong.moment); ok && q.Missed != nil {
+	if gone, back, ok := v.comeback(since, q.wrong.moment); ok && q.Missed != nil && !q.wasNeverSafe() {
 		q.Cause.Fate = finding.Returned
 		q.tell(gone.moment, gone.code, "%s left the disk of %s", v.text, gone.node)
 		q.tell(back.moment, back.code, "%s received %s from %s, and stored it again", back.node, v.text, back.from)
@@ -243,6 +243,17 @@ func (q *inquiry) judgeShown(v *value) bool {
 		q.blame(finding.Resends, again.code)
 	}
 	return ok
+}
+
+// wasNeverSafe reports whether the missed write was confirmed too early, and has never reached the server of the wrong
+// response. Then an old value has only filled the gap.
+func (q *inquiry) wasNeverSafe() bool {
+	v := q.valueOf(q.Missed)
+	if v == nil || q.Damage == finding.Divergence {
+		return false
+	}
+	_, hasReached := v.latest(q.wrong.from, q.wrong.moment, artifact.ValueWritten)
+	return !hasReached && q.earlyConfirmation(v) != ""
 }
 
 // comeback returns when a value has left a disk after some event, and the arrival that has brought it back.
@@ -288,6 +299,9 @@ func (v *value) latest(node string, before moment, kinds ...artifact.SightingKin
 // storedAt returns the last sighting of a value on a node's disk, if the disk has the value at some moment.
 func (v *value) storedAt(node string, at moment) (_ sighting, ok bool) {
 	s, _ := v.latest(node, at, artifact.ValueWritten, artifact.ValueSynced, artifact.ValueRemoved, artifact.ValueLost)
+	if move, ok := last(v.moves, func(m sighting) bool { return m.node == node && s.order < m.order && m.order < at.order }); ok {
+		s.file = move.file
+	}
 	return s, s.kind == artifact.ValueWritten || s.kind == artifact.ValueSynced
 }
 

@@ -56,3 +56,27 @@ func TestFailedCallGetsNoResponseOfAnotherCall(t *testing.T) {
 		}
 	}
 }
+
+func TestEarlyConfirmationExplainsAnOldValue(t *testing.T) {
+	for holder, want := range map[string]bool{"n1": true, "n2": false} {
+		missed := &value{text: "new", sightings: []sighting{{kind: artifact.ValueWritten, node: holder}, {kind: artifact.ValueSynced, node: holder}}}
+		q := inquiry{Follower: &Follower{disks: disks{showsValues: true}, values: []*value{missed}}}
+		q.Servers, q.Members, q.Missed = []string{"n1", "n2", "n3"}, 3, &run.Call{Value: "new"}
+		q.confirmed.from, q.confirmed.order, q.wrong.from, q.wrong.order = holder, 1, "n2", 2
+		if got := q.wasNeverSafe(); got != want {
+			t.Errorf("only %s has had the write, and n2 responds: got %t", holder, got)
+		}
+	}
+}
+
+func TestRenamedFileHasItsNewName(t *testing.T) {
+	v := value{
+		sightings: []sighting{{moment: moment{order: 1}, kind: artifact.ValueSynced, node: "n1", file: "state.new"}},
+		moves:     []sighting{{moment: moment{order: 3}, node: "n1", file: "state"}},
+	}
+	for order, want := range map[int]string{2: "state.new", 4: "state"} {
+		if s, _ := v.storedAt("n1", moment{order: order}); s.file != want {
+			t.Errorf("at %d the value is in %q, want %q", order, s.file, want)
+		}
+	}
+}
