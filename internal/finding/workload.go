@@ -63,6 +63,7 @@ type WorkloadCause struct {
 	Callers      string // is like Function, but goes on beyond the handler; may be empty
 	Place        string // tells that line from others, such as "reply.go:18 < main.go:85"; may be empty
 	Response     string // likewise for the wrong response
+	Refused      string // the operation that has got the error of an outage, such as "get"; may be empty
 	Damaged      string // a file that a power loss has damaged, if a library panics at the next start
 	AfterRestart bool   // the server has restarted since the write
 	Complaints   Complaints
@@ -149,6 +150,8 @@ func (c WorkloadCause) Joins(other WorkloadCause) bool {
 		return hasOneHarm && (shared(c.Response, other.Response) || c.Workload == other.Workload && c.Response == other.Response)
 	case c.Fate != other.Fate, c.Detail != other.Detail, !hasOneHarm, !c.Complaints.Agree(other.Complaints):
 		return false
+	case c.Refused != other.Refused: // each operation has its own handler, so their lines differ anyway
+		return true
 	case c.Workload == other.Workload:
 		return c.Place == other.Place || other.Place == "" || c.Fate.IsOfConfirmation()
 	}

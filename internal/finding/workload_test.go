@@ -10,6 +10,7 @@ func TestWhichFailuresOfWorkloadsJoin(t *testing.T) {
 	early := WorkloadCause{Workload: "Keys", Damage: LostWrite, Fate: Unstored, Place: "main.go:70"}
 	count := WorkloadCause{Workload: "Counter", Damage: LostWrite, Fate: Unobserved, Place: "main.go:85"}
 	outage := WorkloadCause{Fate: Refusing, Detail: "no leader", Complaints: NewComplaints([]string{"bad term", "retrying"})}
+	refusal := WorkloadCause{Fate: Refusing, Detail: "no leader", Refused: "get", Place: "main.go:80"}
 	complains := func(messages ...string) func(*WorkloadCause) {
 		return func(c *WorkloadCause) { c.Complaints = NewComplaints(messages) }
 	}
@@ -30,6 +31,8 @@ func TestWhichFailuresOfWorkloadsJoin(t *testing.T) {
 		{"another workload without values", count, func(c *WorkloadCause) { c.Workload = "Keys" }, false},
 		{"another panic for one file", WorkloadCause{Fate: Panicking, Damaged: "raft.db"}, func(c *WorkloadCause) { c.Detail = "bad page" }, true},
 		{"another error", WorkloadCause{Fate: Refusing, Detail: "draining"}, func(c *WorkloadCause) { c.Detail = "no identity" }, false},
+		{"one error at another line", refusal, func(c *WorkloadCause) { c.Place = "main.go:90" }, false},
+		{"one error for another operation", refusal, func(c *WorkloadCause) { c.Refused, c.Place = "put", "main.go:90" }, true},
 		{"a common complaint", outage, complains("retrying"), true},
 		{"another complaint", outage, complains("no identity"), false},
 		{"no complaint", outage, complains(), false},

@@ -69,7 +69,7 @@ func (q *inquiry) judgeRefusals(failed []run.Call) (what string) {
 	}
 	// The names of the servers must not decide which error counts.
 	r := slices.MinFunc(refusals, func(a, b refusal) int { return cmp.Compare(gistOf(a.call), gistOf(b.call)) })
-	q.Cause.Fate, q.Cause.Detail = finding.Refusing, gistOf(r.call)
+	q.Cause.Fate, q.Cause.Detail, q.Cause.Refused = finding.Refusing, gistOf(r.call), r.call.Function
 	q.blame(finding.Responds, r.code)
 	return r.from + " responds with " + outcomeOf(r.call)
 }
