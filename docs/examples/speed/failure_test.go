@@ -17,7 +17,7 @@ type failing struct {
 }
 
 // The lengths of runs with about 1.1 million events, and with a tenth of that.
-const longFailure, shortFailure = 2200 * time.Second, 220 * time.Second
+const longFailure, shortFailure = 2560 * time.Second, 256 * time.Second
 
 // setup adds a mesh whose check fails after a kill.
 func (f failing) setup(w *faultline.World) {
