@@ -104,6 +104,7 @@ type cluster struct {
 	retries    retries
 	largeBytes map[sizable]int // of the large values that were written
 	roster     roster
+	unexpected verdict   // see [cluster.checkError]
 	progress   *progress // nil unless the run checks it
 
 	isUndecided bool // a search for an order has reached its limit

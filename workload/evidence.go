@@ -59,6 +59,8 @@ func (a *audit) violations(f *kernel.Failure) []run.Violation {
 	case f.Check == checkProgress && a.progress != nil:
 		stall := verdict{check: checkProgress, harm: "no write succeeds, although enough servers are connected", err: a.progress.failure}
 		return []run.Violation{a.violationOf(stall)}
+	case f.Check == checkErrors:
+		return []run.Violation{a.violationOf(a.unexpected)}
 	case f.Check == kernel.KindPanic && a.isOnServer(f):
 		return []run.Violation{{Check: f.Check, Message: f.Message, Harm: "a server panics", Damage: finding.Panic, Servers: a.names}}
 	case f.Kind == faultline.KindStartup:
@@ -135,6 +137,7 @@ func (a *audit) verdictsOf(o object, stands func(verdict) bool) (all []verdict) 
 // damages has the harm behind each check. Other checks have the words of their verdicts.
 var damages = map[string]finding.Damage{
 	checkWritten:      finding.WrongResponse,
+	checkErrors:       finding.ServerError,
 	checkResponds:     finding.Outage,
 	checkProgress:     finding.Outage,
 	checkConverges:    finding.Divergence,
@@ -157,7 +160,9 @@ func (c *cluster) violationOf(found verdict) run.Violation {
 		d.addSamples(&v)
 		return v
 	}
-	if t, ok := d.findTear(found); ok {
+	if found.check == checkErrors { // no value is involved
+		v.Witness = d.call(d.blamed[0])
+	} else if t, ok := d.findTear(found); ok {
 		d.takeTear(&v, t)
 	} else if c, ok := errors.AsType[contradiction](found.err); ok {
 		d.takeContradiction(&v, c)

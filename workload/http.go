@@ -32,11 +32,15 @@ type HTTP struct {
 	Port int
 	// Refusals are the statuses that promise that the request has had no effect, such as 421.
 	Refusals []int
+	// Unexpected are the statuses that fail the run, whatever the faults are, such as 500. See the function [Unexpected].
+	Unexpected []int
 	// AcceptedConfirms says that the status 202 confirms a write. HTTP itself lets a server drop a request that it has accepted.
 	AcceptedConfirms bool
 	// Header is added to every request. Without a Content-Type, a body that is a JSON object gets application/json.
 	Header http.Header
 }
+
+func isNoError(status int) bool { return status < 300 || status > 599 }
 
 // conflicts are the statuses that say that a condition does not hold.
 var conflicts = []int{http.StatusConflict, http.StatusPreconditionFailed, http.StatusLocked}
@@ -251,8 +255,10 @@ func (h HTTP) split(text string) (request, error) {
 	switch {
 	case h.Port < 0 || h.Port > 65535:
 		return request{}, fmt.Errorf("HTTP.Port is %d; use 1 to 65535", h.Port)
-	case slices.ContainsFunc(h.Refusals, func(status int) bool { return status < 300 || status > 599 }):
+	case slices.ContainsFunc(h.Refusals, isNoError):
 		return request{}, fmt.Errorf("HTTP.Refusals is %v; use statuses from 300 to 599", h.Refusals)
+	case slices.ContainsFunc(h.Unexpected, isNoError):
+		return request{}, fmt.Errorf("HTTP.Unexpected is %v; use statuses from 300 to 599", h.Unexpected)
 	case method == "" || strings.Trim(method, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") != "" || !strings.HasPrefix(path, "/"):
 		return request{}, fmt.Errorf("%q is not a request; %w", text, errNoRequest)
 	}

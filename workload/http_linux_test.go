@@ -211,6 +211,7 @@ func TestHTTP(t *testing.T) {
 		})
 	})
 	checkPlantedOverHTTP(t)
+	t.Run("unexpected status", checkUnexpectedStatus)
 	for name, c := range map[string]struct {
 		wrong workload.Workload
 		want  []string
@@ -232,4 +233,14 @@ func TestHTTP(t *testing.T) {
 			}, c.want...)
 		})
 	}
+}
+
+// checkUnexpectedStatus forbids the status with which a server without a majority responds.
+func checkUnexpectedStatus(t *testing.T) {
+	strict := api
+	strict.Unexpected = []int{http.StatusConflict}
+	faultline.ExpectFailure(t, faultline.Options{}, "servers respond only with expected errors", func(w *faultline.World) {
+		addWebStore(w, design{})
+		workload.Add(w, workload.Options{}, strict.Counter("POST /increment", "GET /count"))
+	})
 }

@@ -52,6 +52,7 @@ func TestWrongArguments(t *testing.T) {
 		`the request "PUT /kv" lacks {key}`:                      {workloads: []workload.Workload{api.Keys("PUT /kv", "GET /")}},
 		"unknown placeholder {name}; it can have {":              {workloads: []workload.Workload{api.Keys("PUT /{key}", "GET /{name}")}},
 		`the request "POST /log x" lacks {value}`:                {workloads: []workload.Workload{api.Log("POST /log x", "GET /log")}},
+		"HTTP.Unexpected is [200]":                               {workloads: []workload.Workload{workload.HTTP{Unexpected: []int{200}}.Counter("POST /", "GET /")}},
 		"HTTP.Refusals is [200]":                                 {workloads: []workload.Workload{workload.HTTP{Refusals: []int{200}}.Counter("POST /", "GET /")}},
 		"Transactions.Run is nil":                                {workloads: []workload.Workload{workload.Transactions{Run: workload.SQL(nil, 0)}}},
 		`Transactions.Isolation is ""`:                           {workloads: []workload.Workload{new(store).transactions("", false)}},

@@ -111,6 +111,9 @@ func (r request) roundTrip(c Call, x *exchange) error {
 		return err
 	}
 	x.status, x.body = resp.StatusCode, string(body)
+	if slices.Contains(r.Unexpected, x.status) {
+		return Unexpected(x.statusError())
+	}
 	if x.status == http.StatusAccepted && !r.AcceptedConfirms && c.op.object != nil {
 		return x.statusError()
 	}

@@ -15,7 +15,7 @@ const (
 	Corruption    Damage = "corruption"       // a power loss leaves a file unusable
 	WrongState    Damage = "wrong state"      // a field is wrong in another way
 	WrongResponse Damage = "wrong response"   // a request gets a response that no serial run gives
-	ServerError   Damage = "server error"     // a race makes a request fail
+	ServerError   Damage = "server error"     // a race or a fault makes a request fail in a wrong way
 	Deadlocked    Damage = "deadlock"         // goroutines or transactions wait for each other
 	Hung          Damage = "hang"             // a request or a job never ends
 	Leaked        Damage = "leak"             // a connection or a goroutine is never released
