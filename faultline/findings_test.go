@@ -19,6 +19,11 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 )
 
+func neverReady(_ *testing.T, w *World) {
+	w.Ready(Listens(80), w.GoServer("n1", func(*Node) { time.Sleep(time.Hour) }))
+	w.Faults(fault.Default().Only(fault.Kill))
+}
+
 func findingScenarios() map[string]scenario {
 	fixed := os.Getenv("FIXED")
 	kills := fault.Rules{{
@@ -99,10 +104,6 @@ func findingScenarios() map[string]scenario {
 		}
 		w.Script(f)
 		w.Faults(fault.Rules{})
-	}
-	neverReady := func(_ *testing.T, w *World) {
-		w.Ready(Listens(80), w.GoServer("n1", func(*Node) { time.Sleep(time.Hour) }))
-		w.Faults(kills)
 	}
 	return map[string]scenario{
 		"never-ready":     {setup: neverReady},
