@@ -115,6 +115,11 @@ func findingScenarios() map[string]scenario {
 	}
 }
 
+func neverReady(_ *testing.T, w *World) {
+	w.Ready(Listens(80), w.GoServer("n1", func(*Node) { time.Sleep(time.Hour) }))
+	w.Faults(fault.Default())
+}
+
 // runWithBudget runs a scenario without a number of seeds.
 func runWithBudget(t *testing.T, name string, env ...string) *outcome {
 	t.Helper()
