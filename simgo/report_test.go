@@ -139,17 +139,24 @@ func TestLeak(t *testing.T) {
 	})
 }
 
-// Each step of this loop stays below the limit, and ends with a nap.
+// blockHashedIn returns a block whose hash takes at least about this much real time.
+func blockHashedIn(d time.Duration) []byte {
+	sample, fastest := make([]byte, 64<<10), time.Hour
+	for range 100 {
+		began := time.Now()
+		sha256.Sum256(sample)
+		fastest = min(fastest, time.Since(began))
+	}
+	return make([]byte, time.Duration(len(sample))*d/max(fastest, time.Microsecond))
+}
+
+// This loop naps after 10,000 rounds. So each of its steps takes a fifth of the limit.
 func TestBenchmarkIsStopped(t *testing.T) {
+	block := blockHashedIn(60 * time.Microsecond)
 	w := simulate(t, kernel.Config{}, func(w *world) {
-		w.rt.StepLimit = time.Second
-		w.AddNode("n1", w.rt.Main(func() {
-			block := make([]byte, 64<<10)
-			for began := time.Now(); time.Since(began) < time.Second; {
-				sha256.Sum256(block)
-			}
-		}))
-	}, runFor(30*time.Millisecond))
+		w.rt.StepLimit = 3 * time.Second
+		w.AddNode("n1", w.rt.Main(func() { testprogram.HashFor(time.Second, block) }))
+	}, runFor(15*time.Millisecond))
 	if f := w.Failure(); f == nil || f.Kind != simgo.KindLoop || !strings.Contains(f.Message, "it computes and reads the clock") {
 		t.Errorf("got %v, want an endless loop that reads the clock", f)
 	}

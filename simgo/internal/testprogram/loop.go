@@ -1,6 +1,10 @@
 package testprogram
 
-import "runtime"
+import (
+	"crypto/sha256"
+	"runtime"
+	"time"
+)
 
 // Spin runs without end and calls nothing.
 func Spin() {
@@ -13,5 +17,12 @@ func Spin() {
 func Yield() {
 	for {
 		runtime.Gosched()
+	}
+}
+
+// HashFor hashes a block again and again, until the clock says that d has passed.
+func HashFor(d time.Duration, block []byte) {
+	for began := time.Now(); time.Since(began) < d; {
+		sha256.Sum256(block)
 	}
 }
