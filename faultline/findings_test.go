@@ -19,11 +19,6 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 )
 
-func neverReady(_ *testing.T, w *World) {
-	w.Ready(Listens(80), w.GoServer("n1", func(*Node) { time.Sleep(time.Hour) }))
-	w.Faults(fault.Default().Only(fault.Kill))
-}
-
 func findingScenarios() map[string]scenario {
 	fixed := os.Getenv("FIXED")
 	kills := fault.Rules{{
