@@ -27,6 +27,7 @@ type bug struct {
 
 	Failure string // part of the output with the bug
 	Setting string // of the failing seed, which rules out another bug with the same Failure; "" for any
+	Seed    int    // known to find a rare bug, so the search tries it first; 0 for none
 }
 
 func (b bug) test() string { return "^" + cmp.Or(b.Test, "TestStore") + "$" }

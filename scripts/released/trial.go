@@ -37,8 +37,18 @@ type trial struct {
 
 // search runs the seeds 1, 2, … up to last until one fails as the bug does. Old versions have
 // several bugs, so it collects other failures and goes on. It runs some seeds at a time, and then
-// twice as many, because each start of the test takes time.
+// twice as many, because each start of the test takes time. The bug's own Seed goes first.
 func (t *trial) search(last int) (found *failure, others []failure, err error) {
+	if seed := t.bug.Seed; seed > 0 {
+		// A seed can come to mean another run. Then the search below finds a new one.
+		failures, err := t.run(seed, seed, 0)
+		if err != nil {
+			return nil, nil, err
+		}
+		if len(failures) > 0 && failures[0].is(t.bug) {
+			return &failures[0], nil, nil
+		}
+	}
 	for first, some := 1, 10; first <= last; first, some = first+some, 2*some {
 		failures, err := t.run(first, min(first+some-1, last), 0)
 		if err != nil {
