@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -235,12 +236,23 @@ func TestHTTP(t *testing.T) {
 	}
 }
 
-// checkUnexpectedStatus forbids the status with which a server without a majority responds.
+// checkUnexpectedStatus has a server that responds to its first read after a restart with an error.
 func checkUnexpectedStatus(t *testing.T) {
-	strict := api
-	strict.Unexpected = []int{http.StatusConflict}
-	faultline.ExpectFailure(t, faultline.Options{}, "servers respond only with expected errors", func(w *faultline.World) {
-		addWebStore(w, design{})
-		workload.Add(w, workload.Options{}, strict.Counter("POST /increment", "GET /count"))
+	faultline.ExpectFailure(t, faultline.Options{Seeds: 10}, "servers respond only with expected errors", func(w *faultline.World) {
+		w.GoServer("n1", func(n *faultline.Node) {
+			var count, reads atomic.Int64
+			routes := http.NewServeMux()
+			routes.HandleFunc("POST /increment", func(http.ResponseWriter, *http.Request) { count.Add(1) })
+			routes.HandleFunc("GET /count", func(out http.ResponseWriter, _ *http.Request) {
+				if reads.Add(1) == 1 && n.Boot() > 1 {
+					out.WriteHeader(http.StatusInternalServerError)
+				}
+				_, _ = fmt.Fprint(out, count.Load())
+			})
+			_ = http.ListenAndServe(":80", routes)
+		})
+		strict := workload.HTTP{Unexpected: []int{http.StatusInternalServerError}}
+		workload.Add(w, workload.Options{Without: workload.Persistence | workload.Progress}, strict.Counter("POST /increment", "GET /count"))
+		w.Faults(fault.Default().Only(fault.Kill))
 	})
 }
