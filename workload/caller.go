@@ -153,7 +153,7 @@ func (c *caller) newCall(ctx context.Context, op *operation, node string) Call {
 // learn notes that a call has returned.
 func (c *cluster) learn(op operation, r result) {
 	c.running--
-	c.checkError(op, r)
+	c.checkError(op.object, r.Operation, r.err)
 	if op.object != nil && c.outages == nil {
 		c.lessons.topology.noteResponder(r)
 	}

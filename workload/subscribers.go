@@ -178,6 +178,7 @@ func (sub *subscriber) subscribe(me *caller) error {
 	me.simulator(func() {
 		if err != nil {
 			span.Fail(err.Error())
+			me.checkError(sub.stream, span.Record(), err)
 		} else {
 			span.OK(nil)
 		}

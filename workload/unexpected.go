@@ -3,6 +3,8 @@ package workload
 import (
 	"errors"
 	"fmt"
+
+	"github.com/hmdsefi/faultline/history"
 )
 
 const checkErrors = "servers respond only with expected errors"
@@ -20,12 +22,12 @@ type unexpected struct{ error }
 
 func (u unexpected) Unwrap() error { return u.error }
 
-// checkError takes a call that has ended. The first run is exempt, because it tries the limits of the system on purpose.
-func (c *cluster) checkError(op operation, r result) {
-	if !errors.As(r.err, new(unexpected)) || c.outages == nil || c.unexpected.err != nil {
+// checkError takes a call or a subscription that has ended. The first run is exempt, because it tries the limits of the system on purpose.
+func (c *cluster) checkError(o object, op *history.Operation, err error) {
+	if !errors.As(err, new(unexpected)) || c.outages == nil || c.unexpected.err != nil {
 		return
 	}
 	const harm = "a server responds with an unexpected error"
-	c.unexpected = verdict{object: op.object, check: checkErrors, harm: harm, err: blame(fmt.Errorf("%s\n%v", harm, r.Operation), r.Operation)}
+	c.unexpected = verdict{object: o, check: checkErrors, harm: harm, err: blame(fmt.Errorf("%s\n%v", harm, op), op)}
 	c.world.Fail(checkErrors, "%v", c.unexpected.err)
 }

@@ -1,6 +1,7 @@
 package workload_test
 
 import (
+	"errors"
 	"testing"
 	"time"
 
@@ -40,4 +41,20 @@ func TestOtherErrorsAreExpected(t *testing.T) {
 func TestUnexpectedErrorNamesItsResponse(t *testing.T) {
 	const says = `faultline: a server responds with an unexpected error: n3 responded to get\(\w+\) with the error internal at .*\(recovery_test.go:\d+\)`
 	wantStory(t, says, failsAfterRestart("internal"))
+}
+
+func TestUnexpectedErrorOfASubscription(t *testing.T) {
+	wantStory(t, `faultline: a server responds with an unexpected error: n3 responded to subscribe`, func(w *faultline.World) {
+		stream := addFronts(w, (*front).apply).stream()
+		subscribe := stream.Subscribe
+		stream.Subscribe = func(c workload.Call, from int64, deliver func(workload.Change)) error {
+			if w.Sim().Node(c.Node).Boot() > 1 && w.Sim().Now().Sub(0) < 3*time.Second {
+				return workload.Unexpected(errors.New("internal"))
+			}
+			return subscribe(c, from, deliver)
+		}
+		workload.Add(w, withoutFailover, stream)
+		w.Faults(nil)
+		w.Script(fault.Fault{Kind: fault.Kill, At: 2 * time.Second, For: time.Millisecond, Target: fault.Target{Nodes: []string{"n3"}}})
+	})
 }
