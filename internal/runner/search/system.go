@@ -27,6 +27,8 @@ type System struct {
 type Table struct {
 	// When, unless it is nil, is a search that the first seed must show to fit.
 	When *Search
+	// HasWorkload is a further condition: the first seed must ask for its own budget, as only a workload does.
+	HasWorkload bool
 	// Lead, unless it is nil, is a search in the laps whose first round may use the whole budget. The summary says how far
 	// that search has come.
 	Lead *Search
@@ -202,6 +204,9 @@ func (s *scheduler) adoptBudget() {
 // applies reports whether the first seed has met the condition of a table. If go test has left that seed out, it has
 // selected one search, which must run in one piece.
 func (s *scheduler) applies(t Table) bool {
+	if t.HasWorkload && s.first.budget == 0 {
+		return false
+	}
 	return t.When == nil || s.strategyOf(t.When).isOn() && !s.first.isLeftOut
 }
 

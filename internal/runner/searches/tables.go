@@ -36,17 +36,28 @@ func ForRun() search.System {
 			{Of: sites.Search, Runs: search.AtLeastSeeds, IsLate: true},
 		},
 	}
+	// The setup may give only some seeds call sites, or a cluster.
+	late := []search.Turn{
+		{Of: sites.Search, Percent: 50, Runs: search.AtLeastSeeds, IsLate: true},
+		{Of: failovers.Search, Percent: 33, Runs: search.AsManyAsSeeds},
+		{Of: failovers.Search, Through: search.LaterRound, Runs: search.UnlessFixed},
+	}
+	// A store has thousands of call sites, and a workload finds most bugs in its first seeds.
+	singleServer := search.Table{
+		HasWorkload: true,
+		InLaps: []search.Turn{
+			{Of: search.Seeds, Percent: 50, Runs: search.AsManyAsSeeds},
+			{Of: sites.Search, Percent: 49, Runs: search.AtLeastSeeds},
+		},
+		Then: append([]search.Turn{{Of: search.Seeds, Percent: 1}}, late...),
+	}
 	other := search.Table{
-		Then: []search.Turn{
+		Then: append([]search.Turn{
 			{Of: sites.Search, Percent: 50, Runs: search.AtLeastSeeds},
 			{Of: search.Seeds, Percent: 50},
-			// The setup may give only some seeds call sites, or a cluster.
-			{Of: sites.Search, Percent: 50, Runs: search.AtLeastSeeds, IsLate: true},
-			{Of: failovers.Search, Percent: 33, Runs: search.AsManyAsSeeds},
-			{Of: failovers.Search, Through: search.LaterRound, Runs: search.UnlessFixed},
-		},
+		}, late...),
 	}
-	return search.System{Budget: runBudget, Searches: OfRun, Tables: []search.Table{cluster, other}}
+	return search.System{Budget: runBudget, Searches: OfRun, Tables: []search.Table{cluster, singleServer, other}}
 }
 
 // ForExpectFailure returns the table of faultline.ExpectFailure. That function returns a seed, so the seeds come first.

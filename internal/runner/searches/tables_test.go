@@ -107,6 +107,23 @@ func TestRunsOfAClusterTakeTurns(t *testing.T) {
 	}
 }
 
+// TestRunsOfASingleServerTakeTurns: the seeds of a workload do not wait for half of the budget.
+func TestRunsOfASingleServerTakeTurns(t *testing.T) {
+	var made strings.Builder
+	p := withLetters(ForRun(), &made, map[*search.Search]string{sites.Search: strings.Repeat("S", 99)}).
+		Plan(search.Settings{Seed: numbered, Seeds: search.DefaultSeeds, Enumerates: true})
+	for r := p.Next(); r != nil; r = p.Next() {
+		if r.Kind == search.Random {
+			made.WriteByte('.')
+		}
+		p.Learn(&search.Outcome{Work: time.Second, Budget: 100 * time.Second})
+	}
+	got := made.String()
+	if len(got) != 100 || strings.Count(got, "S") < 45 || strings.Count(got[:20], ".") < 8 || strings.Count(got[:20], "S") < 5 {
+		t.Errorf("the runs are %s; want 100, about half of them at call sites, and some of each kind early", got)
+	}
+}
+
 func TestFirstRoundOfAClusterBorrowsFromTheOtherSearches(t *testing.T) {
 	got := searchCluster(100*time.Second, strings.Repeat("F", 70)+strings.Repeat("f", 99))
 	if strings.Count(got, "F") != 70 || len(got) != 100 {
