@@ -12,6 +12,24 @@ type costs struct {
 
 	preparing time.Duration // the work of all probes and runs without faults
 	batches   int           // that they have prepared
+
+	bases      time.Duration // the work of the runs without faults that have begun those batches
+	latestBase time.Duration
+}
+
+// addBase counts the run without faults that begins a batch.
+func (c *costs) addBase(t *Table, work time.Duration) {
+	c.batches, c.bases, c.latestBase = c.batches+1, c.bases+work, work
+	c.add(t, Case{}, work)
+}
+
+// excess returns how many times the usual work the seed of the latest batch takes, rounded down. It is at least 1.
+func (c *costs) excess() int {
+	earlier := c.bases - c.latestBase
+	if earlier == 0 {
+		return 1
+	}
+	return max(int(c.latestBase*time.Duration(c.batches-1)/earlier), 1)
 }
 
 // rate is the work of some runs, and their virtual time.

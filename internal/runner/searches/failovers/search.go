@@ -121,7 +121,8 @@ func (s *strategy) unqueued(all []Case) []Case {
 
 // nextCases returns the part of the table that belongs to the current batch.
 func (s *strategy) nextCases() []Case {
-	all, size := s.table.Cases(), s.batchSize()
+	// Each run repeats the beginning of its seed, which may write a large value. A costly seed gets the usual work, and so fewer cases.
+	all, size := s.table.Cases(), max(s.batchSize()/s.costs.excess(), 1)
 	s.coverage.list(all)
 	cases := s.unqueued(all)
 	switch {
@@ -196,8 +197,7 @@ func (s *strategy) learnBase(seen *Observation, o *search.Outcome) {
 	}
 	s.table, s.needsBase, s.isProbing, s.useless = NewTable(seen), false, true, 0
 	s.queue, s.hasPrograms = s.table.Probes(), seen.HasPrograms
-	s.costs.batches++
-	s.costs.add(s.table, Case{}, o.Work)
+	s.costs.addBase(s.table, o.Work)
 }
 
 func (s *strategy) Claim(c *search.Claim) {

@@ -1,6 +1,7 @@
 package failovers
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -33,6 +34,21 @@ func TestBatchesCoverTheTable(t *testing.T) {
 	}
 	if all < 64 || len(tried) != all {
 		t.Errorf("the batches have tried %d of %d situations", len(tried), all)
+	}
+}
+
+func TestCostlySeedGetsFewerCases(t *testing.T) {
+	system := cluster(0)
+	seen := search.Observation{Value: &Observation{Cluster: &system, Takedowns: takedownsIn(system.Allowed, ways), Fired: true, Takeover: time.Second}}
+	s := newStrategy(search.Settings{Seed: func(i int) artifact.Run { return artifact.Run{Seed: uint64(i)} }}, 0).(*strategy)
+	work := []time.Duration{time.Second, 4 * time.Second, time.Second}
+	runs := make([]int, len(work))
+	for r := s.Next(0); r.Name.Seed < uint64(len(work)); r = s.Next(0) {
+		runs[r.Name.Seed]++
+		s.Learn(&search.Outcome{Observation: seen, Work: work[r.Name.Seed]})
+	}
+	if want := []int{4 + 32, 4 + 8, 4 + 32}; !slices.Equal(runs, want) {
+		t.Errorf("the seeds get %v runs, want %v", runs, want)
 	}
 }
 
