@@ -80,7 +80,7 @@ func (r *Runtime) Command(name string, launch func() Launch) (kernel.Factory, er
 	}
 	return func(n *kernel.Node) kernel.Handler {
 		r.bind(n.Sim())
-		r.addedWork += c.initWork()
+		r.initWork += c.initWork()
 		main := func() { callAt(unsafe.Pointer(&c.main)) }
 		return &Process{runtime: r, node: n, main: main, command: c, launch: launch()}
 	}, nil

@@ -139,6 +139,7 @@ type Runtime struct {
 	cCallers       map[uintptr]bool    // Go functions that have called C code
 	cPackages      []string            // and their packages
 	addedWork      time.Duration
+	initWork       time.Duration
 	keyWork        time.Duration
 	hashWork       time.Duration // of password hashes that cannot be memoized
 }
@@ -280,8 +281,11 @@ const (
 // on every machine.
 func (r *Runtime) Work() time.Duration {
 	inGo := time.Duration(r.turns)*turnWork + time.Duration(r.naps)*napWork + time.Duration(len(r.processes)-1)*processWork
-	return inGo + r.addedWork + r.hashWork
+	return inGo + r.initWork + r.addedWork + r.hashWork
 }
+
+// InitWork returns the part of [Runtime.Work] in which commands have initialized their packages.
+func (r *Runtime) InitWork() time.Duration { return r.initWork }
 
 // KeyWork estimates the CPU time in which programs have generated RSA keys and hashed passwords. [Runtime.Work]
 // leaves that time out, because later runs of the same seed reuse the results.

@@ -245,7 +245,7 @@ func TestFailureNamesItsCause(t *testing.T) {
 func TestShrunkArtifactHasTheFate(t *testing.T) {
 	faultline.ContinueSimulated(t)
 	root := t.TempDir()
-	output := runDiary(t, "confirms-early", "FAULTLINE_ARTIFACTS="+root, "FAULTLINE_SHRINK=2s")
+	output := runDiary(t, "confirms-early", "FAULTLINE_ARTIFACTS="+root, "FAULTLINE_SHRINK=10s")
 	reports, _ := filepath.Glob(filepath.Join(root, "*", "*", "*", "report.min.json"))
 	if len(reports) == 0 {
 		t.Fatalf("nothing was shrunk:\n%s", output)

@@ -29,6 +29,20 @@ type Net struct {
 	relays       map[relayPort]string        // the hosts behind them
 	dialers      map[fact.Connection]*dialog // see dialog.joinEnds
 	outsideTries int                         // see Outside
+
+	sentInSmallWrites, sentInLargeWrites int64
+}
+
+// Sent returns how many bytes programs have written to the network, in writes of less than 8 KiB and in larger writes.
+func (n *Net) Sent() (small, large int64) { return n.sentInSmallWrites, n.sentInLargeWrites }
+
+func (n *Net) countSent(bytes int) {
+	const largeWrite = 8 << 10
+	if bytes < largeWrite {
+		n.sentInSmallWrites += int64(bytes)
+	} else {
+		n.sentInLargeWrites += int64(bytes)
+	}
 }
 
 // Refused returns the network features that programs used and the simulation lacks, in order of

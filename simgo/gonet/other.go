@@ -42,6 +42,9 @@ func (*Net) DisturbLookups(*kernel.Node, string) (hits func() uint64, end func()
 // Outside returns 0.
 func (*Net) Outside() int { return 0 }
 
+// Sent returns 0.
+func (*Net) Sent() (small, large int64) { return 0, 0 }
+
 // Forward does nothing.
 func (*Net) Forward(string, uint16, *kernel.Node, uint16) {}
 

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"strconv"
 	"syscall"
-	"time"
 
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo/internal/linux"
@@ -220,9 +219,6 @@ func (t *tcp) receive(_ *linux.Call, b []byte, peek bool) (n, whole int, from ad
 	return n, n, from, errno
 }
 
-// A large write makes few events, so its bytes count as work. The receiver usually decodes and stores them.
-const bulkWrite, bulkByteWork = 8 << 10, 8 * time.Nanosecond
-
 func (t *tcp) send(c *linux.Call, b []byte, _ address) (int, syscall.Errno) {
 	if errno := t.failure(); errno != 0 {
 		return 0, errno
@@ -238,9 +234,7 @@ func (t *tcp) send(c *linux.Call, b []byte, _ address) (int, syscall.Errno) {
 	t.conn.SetTask(c.Program().Task())
 	c.Program().NoteSend()
 	n, err := t.conn.Write(b)
-	if n >= bulkWrite {
-		c.Program().AddWork(time.Duration(n) * bulkByteWork)
-	}
+	t.socket.process.net.countSent(n)
 	t.rearmWrite()
 	if n < len(b) && t.conn.Writable() {
 		t.socket.Notify(linux.Out) // as for a short read

@@ -57,6 +57,7 @@ func (u *udp) send(_ *linux.Call, b []byte, to address) (int, syscall.Errno) {
 	if errno != 0 {
 		return 0, errno
 	}
+	u.socket.process.net.countSent(len(b))
 	return len(b), errnoOf(u.socket.process.host.SendDatagram(service(here.Addr(), here.Port()), node.Name(), service(there.Addr(), there.Port()), b))
 }
 
