@@ -116,14 +116,14 @@ func (c *caller) administer(round int, a Admin) {
 	r := c.process.Rand
 	target, lasts := c.drawServer(r), time.Duration(r.Int64N(int64(2*c.times.takeover)))
 	if a.Undo == nil {
-		c.callAny(round, a.do(target))
+		c.begin(round, a, target, c.drawInterruption(r))
 		return
 	}
 	undo := a.undo(target)
 	if !c.beginChange(undo) {
 		return
 	}
-	c.callAny(round, a.do(target))
+	c.begin(round, a, target, c.drawInterruption(r))
 	c.client.Sleep(max(min(lasts, c.quiet()-c.now()), 0))
 	for c.now() < c.quiet() {
 		if c.callAny(round, undo).Status == history.OK {

@@ -44,6 +44,7 @@ func (c *cluster) addClients() {
 	}
 	c.addLargeWriter()
 	c.addRepeater()
+	c.addLastDeleter()
 }
 
 // whileCalled lets the client of one server rest before that server joins, and after its removal.

@@ -18,7 +18,7 @@ func callsOfStayingClients(t *testing.T, servers int, serve func(*front, command
 		s := &store{world: w, agreed: newState(), replies: map[string]reply{}}
 		w.Servers(servers, func(n *faultline.Node) kernel.Handler { return &front{s, n, serve} })
 		w.Faults(nil)
-		workload.Add(w, withoutFailover, s.keys())
+		workload.Add(w, withoutFailover, s.keysWithoutDeletes())
 	})
 	if err != nil || out.Failure != nil {
 		t.Fatal(err, out.Failure)

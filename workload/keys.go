@@ -155,6 +155,10 @@ func (k *keys) write(r *rand.Rand, id string, isBulk bool) operation {
 	return k.put(drawKey(r), id)
 }
 
+func (k *keys) canDelete() bool { return k.Delete != nil }
+
+func (k *keys) deletion(r *rand.Rand, id string) operation { return k.delete(drawKey(r), id) }
+
 // writeLarge has a key of its own, which only the final reads show.
 func (k *keys) writeLarge(id string) operation {
 	op := k.put(fmt.Sprint("b", bulkKeys), id)

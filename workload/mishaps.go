@@ -101,7 +101,7 @@ func (c *cluster) requestedRules() (rules fault.Rules) {
 		Profiles: versions,
 	})
 	add(len(c.roster.spares) > 0, fault.Rule{Kind: fault.Join, Weight: 70, Every: phase / 3, Target: fault.Target{Group: machines.Spares}})
-	return rules
+	return append(rules, c.interruptingRules()...)
 }
 
 // hasFaults reports whether the rules or the script have a kind of fault.

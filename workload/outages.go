@@ -40,6 +40,8 @@ type outages struct {
 	backlog    int    // writes that follow that write
 	isSilent   bool   // clients do nothing more after the backlog
 
+	restEnds time.Duration // when that silence ends; 0 if it lasts for the whole period
+
 	refuses      []bool        // for each server, whether it has refused its last write, as a follower does
 	refusesReads []bool        // the same for its last read
 	burstAt      time.Duration // when the last bursts have begun
@@ -126,6 +128,9 @@ func (o *outages) look() {
 		o.shape = shape
 		o.beginPeriod(isFirst)
 	}
+	if o.restEnds > 0 && now >= o.restEnds {
+		o.endSilence()
+	}
 	shouldWrite := slices.Contains(o.away, false) && (!o.isSilent || !o.hasWritten)
 	limit := o.times.stallsWithin()
 	o.suspendStalls(shouldWrite && now-max(o.began, o.confirmedAt) > limit || o.progress.isShardStalled(limit))
@@ -177,9 +182,7 @@ func (o *outages) isAway(server int) bool {
 // beginPeriod draws the load of a new period.
 func (o *outages) beginPeriod(isFirst bool) {
 	now := o.now()
-	if o.isSilent && o.hasWritten {
-		o.silenceEnded = now
-	}
+	o.endSilence()
 	o.period++
 	o.forgiveEvasions()
 	o.began, o.stirredAt, o.hasWritten, o.backlog = now, now, false, 0
@@ -206,6 +209,14 @@ func (o *outages) beginPeriod(isFirst bool) {
 			hasSentToMajority = hasSentToMajority || !o.away[server]
 		}
 	}
+}
+
+// endSilence lets the clients go back to work.
+func (o *outages) endSilence() {
+	if o.isSilent && o.hasWritten {
+		o.silenceEnded = o.now()
+	}
+	o.isSilent, o.restEnds = false, 0
 }
 
 // probeAll gives each probing client a round.

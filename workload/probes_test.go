@@ -92,7 +92,7 @@ func TestProbeMeetsTheTakeover(t *testing.T) {
 		out, err := faultline.Once(faultline.Options{Duration: 4 * time.Second}, 1, func(w *faultline.World) {
 			e = &election{servers: servers, state: newState()}
 			w.Servers(servers, func(n *faultline.Node) kernel.Handler { return &voter{election: e, node: n} })
-			workload.Add(w, workload.Options{Takeover: time.Second, Without: workload.Progress}, new(store).keys())
+			workload.Add(w, workload.Options{Takeover: time.Second, Without: workload.Progress}, new(store).keysWithoutDeletes())
 			w.Faults(nil)
 			w.Script(fault.Fault{Kind: fault.Kill, Target: fault.Target{Nodes: []string{"n1"}}, At: 2 * time.Second, For: time.Second})
 		})

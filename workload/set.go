@@ -216,12 +216,26 @@ func (s *set) random(r *rand.Rand, id string) operation {
 // write keeps the set small, if it can remove members.
 func (s *set) write(r *rand.Rand, id string, _ bool) operation {
 	const usualSize = 12
-	if i := r.IntN(2 * usualSize); s.Remove != nil && i < len(s.present) {
-		member := s.present[i]
-		s.present = slices.Delete(s.present, i, i+1)
-		return s.remove(member, id)
+	if i := r.IntN(2 * usualSize); s.canDelete() && i < len(s.present) {
+		return s.removePresent(i, id)
 	}
 	return s.add(id)
+}
+
+func (s *set) removePresent(i int, id string) operation {
+	member := s.present[i]
+	s.present = slices.Delete(s.present, i, i+1)
+	return s.remove(member, id)
+}
+
+func (s *set) canDelete() bool { return s.Remove != nil }
+
+// deletion removes the newest member. An empty set gets a member instead, because only members are removed.
+func (s *set) deletion(_ *rand.Rand, id string) operation {
+	if len(s.present) == 0 {
+		return s.add(id)
+	}
+	return s.removePresent(len(s.present)-1, id)
 }
 
 func (s *set) writeLarge(id string) operation { return s.add(id) }

@@ -352,6 +352,13 @@ func (s *store) keys() workload.Keys {
 	}
 }
 
+// keysWithoutDeletes gets a steady load, because clients rest only after a delete.
+func (s *store) keysWithoutDeletes() workload.Keys {
+	keys := s.keys()
+	keys.Delete = nil
+	return keys
+}
+
 func (s *store) counter() workload.Counter {
 	return workload.Counter{
 		Increment: func(c workload.Call) error { return s.writer("increment")(c, "") },

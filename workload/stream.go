@@ -138,6 +138,12 @@ func (s *stream) write(r *rand.Rand, id string, isBulk bool) operation {
 	return s.publish(drawStreamKey(r), id)
 }
 
+func (s *stream) canDelete() bool { return s.Delete != nil }
+
+func (s *stream) deletion(r *rand.Rand, _ string) operation {
+	return s.retract(cmp.Or(s.lastKey, drawStreamKey(r)))
+}
+
 func (s *stream) writeLarge(id string) operation { return s.publish(streamKeyPrefix+"0", id) }
 
 func (s *stream) learn(op *history.Operation) {

@@ -13,8 +13,7 @@ import (
 
 var firstLine = regexp.MustCompile(`^ *\w+\.go:\d+: faultline: `)
 
-// commandBudget is about ten minutes of CPU time for a cluster of etcd.
-const commandBudget = "5m"
+const commandBudget = "10m"
 
 // commandSearch is what a test's own search has found in one release.
 type commandSearch struct {
@@ -32,14 +31,14 @@ func (s *commandSearch) failureOf(b bug) string {
 	return ""
 }
 
-// findsInCommand demands that the test's own search finds the bug. One search serves all bugs of that release.
+// findsInCommand demands that the test's own search finds the bug. One search serves all bugs of that test and release.
 func (r *runner) findsInCommand(b bug) (string, error) {
 	if r.find == 0 {
 		return "not run", nil
 	}
-	key := b.Harness + "@" + b.With
+	key := searchOf(b)
 	if r.searched[key] == nil {
-		wanted := slices.DeleteFunc(slices.Clone(r.wanted), func(other bug) bool { return other.Harness != b.Harness || other.With != b.With })
+		wanted := slices.DeleteFunc(slices.Clone(r.wanted), func(other bug) bool { return searchOf(other) != key })
 		s, err := r.searchCommand(wanted)
 		if err != nil {
 			return "", err
@@ -52,6 +51,8 @@ func (r *runner) findsInCommand(b bug) (string, error) {
 	}
 	return fmt.Sprintf("%s fails in a search of %v of CPU time:\n%s", b.With, s.cpu.Round(time.Second), s.failureOf(b)), nil
 }
+
+func searchOf(b bug) string { return b.Harness + "." + b.Test + "@" + b.With }
 
 // searchCommand runs the test of some bugs until it has found all of them.
 func (r *runner) searchCommand(wanted []bug) (*commandSearch, error) {

@@ -28,15 +28,16 @@ var etcdBugs = []bug{
 		Harness: "harness-etcd", Test: "TestStaleRead", Failure: "revisions never go back",
 		Module: "go.etcd.io/etcd/server/v3", With: "v3.6.8", Without: "v3.6.9", Together: etcdModules, Unpinned: etcdUnpinned,
 	},
-	etcdCommand("etcd-watch-goes-back", "a watch repeats old changes after its member has got a snapshot (issue 15271)", "gets a change again", "v3.5.8"),
-	etcdCommand("etcd-slow-watch", "a slow watch skips changes that were compacted, without an error (issue 17529)", " skipped ", "v3.5.13"),
+	etcdCommand("etcd-watch-goes-back", "TestCommand", "a watch repeats old changes after its member has got a snapshot (issue 15271)", "gets a change again", "v3.5.8"),
+	etcdCommand("etcd-slow-watch", "TestCommand", "a slow watch skips changes that were compacted, without an error (issue 17529)", " skipped ", "v3.5.13"),
+	etcdCommand("etcd-reused-revision", "TestOneMember", "a member reuses a revision after a crash in a compaction (issue 17780)", "gets an old position", "v3.5.14"),
 }
 
-// etcdCommand returns a bug that one short test finds in the command etcd of v3.5.7.
-func etcdCommand(name, what, failure, without string) bug {
+// etcdCommand returns a bug that a short test finds in the command etcd of v3.5.7.
+func etcdCommand(name, test, what, failure, without string) bug {
 	return bug{
 		Name: name, What: what,
-		Harness: "harness-etcd/testdata/command", Test: "TestCommand", IsCommand: true, Failure: failure,
+		Harness: "harness-etcd/testdata/command", Test: test, IsCommand: true, Failure: failure,
 		Module: "go.etcd.io/etcd/server/v3", With: "v3.5.7", Without: without, Together: etcdModules, Unpinned: etcdUnpinned,
 	}
 }

@@ -1,0 +1,94 @@
+package workload
+
+import (
+	"math/rand/v2"
+	"time"
+
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// A snapshot or a compaction takes several steps, often in the background, and a crash may leave it half done. Random crashes
+// seldom hit those moments. So a server passes a named point some time after each administrative operation has begun, and
+// crashes wait for that point.
+
+// interruption is the moment at which a server passes the point of an operation.
+type interruption struct {
+	server string
+	after  time.Duration // from the call
+	// pause, unless it is 0, then waits until the server has written nothing for that long. The operation has ended, and the
+	// server may have put off its last writes.
+	pause time.Duration
+}
+
+// point returns the name that a story shows.
+func (a Admin) point() string { return "after-" + a.Name }
+
+// drawInterruption makes each order of magnitude as likely as the others, because the length of the operation is not known.
+func (c *cluster) drawInterruption(r *rand.Rand) interruption {
+	draw := func(longest time.Duration, halvings int) time.Duration {
+		longest >>= r.IntN(halvings + 1)
+		return longest - time.Duration(r.Int64N(int64(longest/2)))
+	}
+	moment := interruption{server: c.drawServer(r), after: draw(2*c.times.takeover, 7)}
+	if r.IntN(2) == 0 {
+		moment.pause = draw(c.times.takeover/8, 4)
+	}
+	return moment
+}
+
+// begin calls [Admin.Do].
+func (c *caller) begin(round int, a Admin, target string, moment interruption) {
+	c.simulator(func() {
+		server := c.parts.Sim.Node(moment.server)
+		c.parts.Sim.After(moment.after, func() {
+			c.atPauseOfDisk(server, moment.pause, func() { server.Point(a.point()) })
+		})
+	})
+	c.callAny(round, a.do(target))
+}
+
+// atPauseOfDisk calls f once a server has written nothing for some time, unless the faults end first.
+func (c *cluster) atPauseOfDisk(server *kernel.Node, pause time.Duration, f func()) {
+	disk := c.parts.Machines.Of(server).Disk
+	before := disk.Stats().Writes
+	c.parts.Sim.After(pause, func() {
+		switch {
+		case c.now() >= c.quiet():
+		case pause == 0 || disk.Stats().Writes == before:
+			f()
+		default:
+			c.atPauseOfDisk(server, pause, f)
+		}
+	})
+}
+
+// interruptingRules returns the crashes that wait for those points. They hit the same servers as the test's own crashes, and last as long.
+func (c *cluster) interruptingRules() (rules fault.Rules) {
+	var points []fault.Trigger
+	for _, a := range c.admins {
+		points = append(points, fault.Trigger{Point: a.point()})
+	}
+	for _, r := range c.parts.Plan.Rules() {
+		if len(points) == 0 || !crashesFreely(r) {
+			continue
+		}
+		rules = append(rules, fault.Rule{
+			Name:     string(r.Kind) + "-in-admin",
+			Kind:     r.Kind,
+			Weight:   25,
+			Every:    c.times.takeover,
+			For:      r.For,
+			Target:   fault.Target{Group: r.Target.Group, Role: r.Target.Role, Pick: fault.Self},
+			Profiles: r.Profiles,
+			Whens:    points,
+		})
+	}
+	return rules
+}
+
+// crashesFreely reports whether a rule is the main rule for kills or for power losses, and allows them at any time and in any number.
+func crashesFreely(r fault.Rule) bool {
+	isCrash := r.Kind == fault.Kill || r.Kind == fault.PowerLoss
+	return isCrash && r.Name == "" && r.Most == 0 && len(r.Whens) == 0 && len(r.Target.Nodes) == 0
+}
