@@ -1,6 +1,7 @@
 package failovers
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -52,6 +53,7 @@ type strategy struct {
 	seed        int    // the index of the batch's seed
 	useless     int    // how many seeds in a row were of no use
 	table       *Table // of the batch, or of the batch before it while needsBase is true; may then be nil
+	probed      *Table // the latest table whose probes have all run; may be nil
 	needsBase   bool   // the run without faults comes next
 	isProbing   bool
 	hasPrograms bool
@@ -99,12 +101,12 @@ func (s *strategy) queueCases() {
 	for _, c := range cases {
 		s.queued[c.Situation] = true
 	}
-	s.queue, s.isProbing = s.withReorderings(cases), false
+	s.queue, s.isProbing, s.probed = s.withReorderings(s.table, cases), false, s.table
 }
 
 // withReorderings adds runs that try other orders of goroutines, if the system has ordinary programs.
-func (s *strategy) withReorderings(cases []Case) (all []Case) {
-	reorderings := s.table.Reorderings()
+func (s *strategy) withReorderings(t *Table, cases []Case) (all []Case) {
+	reorderings := t.Reorderings()
 	for i, c := range cases {
 		all = append(all, c)
 		if s.hasPrograms && len(reorderings) > 0 && s.roundOf(c) != search.FirstRound && i%casesPerReordering == 0 {
@@ -215,9 +217,10 @@ func (s *strategy) leave(left *search.Rounds) {
 		left.Leave(true, 0)
 		return
 	}
-	later := s.unqueued(s.table.Cases())
-	for _, c := range slices.Concat(s.queue, s.withReorderings(later)) {
-		left.Leave(s.roundOf(c) == search.FirstRound, s.costs.of(s.table, c))
+	table := cmp.Or(s.probed, s.table) // without its probes, a table has many more lengths
+	later := s.unqueued(table.Cases())
+	for _, c := range slices.Concat(s.queue, s.withReorderings(table, later)) {
+		left.Leave(s.roundOf(c) == search.FirstRound, s.costs.of(table, c))
 	}
 	for range len(later) / s.batchSize() {
 		left.Leave(false, s.costs.preparing/time.Duration(s.costs.batches))

@@ -1,6 +1,7 @@
 package failovers
 
 import (
+	"math"
 	"slices"
 	"strings"
 	"testing"
@@ -49,6 +50,23 @@ func TestCostlySeedGetsFewerCases(t *testing.T) {
 	}
 	if want := []int{4 + 32, 4 + 8, 4 + 32}; !slices.Equal(runs, want) {
 		t.Errorf("the seeds get %v runs, want %v", runs, want)
+	}
+}
+
+// TestRunsLeftOnlyFall also asks in the middle of a later batch's probes, when its table knows no takeover yet.
+func TestRunsLeftOnlyFall(t *testing.T) {
+	system := cluster(0)
+	seen := search.Observation{Value: &Observation{Cluster: &system, Takedowns: takedownsIn(system.Allowed, ways), Fired: true, Takeover: time.Second}}
+	s := newStrategy(search.Settings{Seed: func(i int) artifact.Run { return artifact.Run{Seed: uint64(i)} }}, 0).(*strategy)
+	before := math.MaxInt
+	for r := s.Next(0); r.Name.Seed < 3; r = s.Next(0) {
+		s.Learn(&search.Outcome{Observation: seen, Work: time.Second})
+		var left search.Rounds
+		s.leave(&left)
+		if probes := len(s.table.Probes()); r.Name.Seed > 0 && left.All.Runs > before+probes {
+			t.Fatalf("%d runs are left after %v, and only %d before it", left.All.Runs, r.Name, before)
+		}
+		before = left.All.Runs
 	}
 }
 
