@@ -18,6 +18,8 @@ import (
 // The response to subscribe may end at once, as that of a poll does, or never. Each change in it is a JSON object, a line of text or a
 // server-sent event. position is the name before the position there, and in the response to write if that has one. With "" the
 // position is the first number of a change. The status 410 with such a position means [Compacted].
+//
+// The returned Subscribe finds a change by its value. So a test that sets [Stream.Delete] must also replace Subscribe.
 func (h HTTP) Stream(write, subscribe, position string) Stream {
 	p := h.parser("HTTP.Stream")
 	needed := []string{"value"}
@@ -45,6 +47,9 @@ func (h HTTP) Stream(write, subscribe, position string) Stream {
 
 // subscribe sends a request, and delivers the changes of its response as they arrive.
 func (r request) subscribe(c Call, from int64, changes layout.Changes, deliver func(Change)) error {
+	if c.caller.outages == nil {
+		c.caller.lessons.readsOnlyValues = true
+	}
 	r.consume = func(header http.Header, body io.Reader) error {
 		lessons := c.caller.lessons
 		return layout.Records(body, strings.HasPrefix(header.Get("Content-Type"), "text/event-stream"), func(record string) {

@@ -23,6 +23,7 @@ type lessons struct {
 
 	capacities           map[string]capacity // by the name of the object
 	placeOfChanges       string              // where the new value stands in a change of [HTTP.Stream]; may be empty
+	readsOnlyValues      bool                // the stream has the Subscribe of [HTTP.Stream]
 	subscribesEverywhere bool                // each server delivers the changes of the stream
 
 	// isComplete is false if a check has ended the first run early. The other runs can then be judged only by that check.

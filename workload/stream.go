@@ -199,6 +199,9 @@ func (s *stream) rehearse(r *rehearsal) error {
 	if err != nil || s.Delete == nil {
 		return err
 	}
+	if r.lessons.readsOnlyValues {
+		return errors.New("Stream.Delete is set, and the Subscribe of HTTP.Stream cannot tell a delete from other lines; write Subscribe yourself, or leave Delete out")
+	}
 	r.succeed(s.retract(want[0].Key))
 	r.succeed(s.retract(want[0].Key))
 	return r.mistake

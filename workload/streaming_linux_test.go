@@ -218,6 +218,22 @@ func TestStreamsSetsAndTransactionsOverHTTP(t *testing.T) {
 	}
 }
 
+func TestDeletesNeedTheirOwnSubscribe(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds a test binary with the simulated runtime")
+	}
+	faultline.ContinueSimulated(t)
+	_, err := faultline.Once(faultline.Options{}, 1, func(w *faultline.World) {
+		addBroker(w, brokerDesign{format: jsonLine})
+		stream := api.Stream("PUT /stream/{key}", "GET /stream?from={from}", "rev")
+		stream.Delete = func(c workload.Call, key string) (int64, error) { return stream.Write(c, key, "") }
+		workload.Add(w, workload.Options{}, stream)
+	})
+	if want := "write Subscribe yourself"; !strings.Contains(fmt.Sprint(err), want) {
+		t.Errorf("the error is %v; want %q", err, want)
+	}
+}
+
 func TestSubscribersFromNow(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds a test binary with the simulated runtime")
