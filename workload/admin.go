@@ -11,8 +11,8 @@ import (
 )
 
 // Admin is an administrative operation, such as a snapshot, a compaction, a leadership transfer or the removal of a
-// member for a while. An operator calls it alongside the faults, and repeats it while a server is away. An error of Do fails no run.
-// [Members] changes the members for good.
+// member for a while. An operator calls it alongside the faults, and repeats it while a server is away. An error of Do fails no run,
+// unless it is [Unexpected]. [Members] changes the members for good.
 type Admin struct {
 	// Name is what the history calls the operation, such as "transfer". Required.
 	Name string

@@ -1,7 +1,10 @@
 package workload_test
 
 import (
+	"os"
+	"os/exec"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -50,6 +53,27 @@ func TestSubscribers(t *testing.T) {
 				w.Script(killOf("n3"))
 			})
 		})
+	}
+}
+
+func TestRetentionPasses(t *testing.T) {
+	faultline.Run(t, faultline.Options{Seeds: 1}, func(w *faultline.World) {
+		s := addFronts(w, func(f *front, c command) reply {
+			if c.Do == "fetch" && c.From == 1 && f.node.Boot() > 1 {
+				return reply{Number: 5}
+			}
+			return f.apply(c)
+		})
+		workload.Add(w, withoutFailover, s.stream())
+		w.Faults(nil)
+		w.Script(killOf("n3"))
+	})
+}
+
+func TestGapWithoutAnOperatorIsTold(t *testing.T) {
+	out, err := exec.Command(os.Args[0], "-test.v", "-test.run=^TestRetentionPasses$").CombinedOutput()
+	if want := "WARNING: subscribers have skipped changes that a server calls compacted"; err != nil || !strings.Contains(string(out), want) {
+		t.Errorf("want %q in the output (%v):\n%s", want, err, out)
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/history"
+	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/world/clients"
 	"github.com/hmdsefi/faultline/kernel"
 )
@@ -240,6 +241,7 @@ func (sub *subscriber) prepareNext(err error) {
 	case sub.FromNow:
 		sub.chain++
 	case int64(oldest) > sub.next:
+		sub.remarkOnCompaction()
 		sub.next, sub.chain = int64(oldest), sub.chain+1
 		return
 	case sub.roams && sub.hasRead && c.now() < c.quiet() && sub.draws.Below(8) == 0:
@@ -253,6 +255,14 @@ func (sub *subscriber) prepareNext(err error) {
 		sub.node = refused.redirect
 	case err != nil, sub.roams && c.now() < c.quiet():
 		sub.node = c.after(sub.node)
+	}
+}
+
+// remarkOnCompaction tells of a gap that no operator has caused. A retention explains it, but so does a server that has lost its changes.
+func (s *stream) remarkOnCompaction() {
+	if len(s.cluster.admins) == 0 {
+		s.cluster.parts.Programs.AddRemark(run.Remark{Times: 1, Text: "subscribers have skipped changes that a server calls compacted, " +
+			"and the test has no workload.Admin; check that the system's retention allows that"})
 	}
 }
 
