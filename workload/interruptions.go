@@ -77,7 +77,7 @@ func (c *cluster) interruptingRules() (rules fault.Rules) {
 			Name:     string(r.Kind) + "-in-admin",
 			Kind:     r.Kind,
 			Weight:   25,
-			Every:    c.times.takeover,
+			Every:    max(c.times.takeover, r.Every/10), // a test that makes its crashes rare makes these rare too
 			For:      r.For,
 			Target:   fault.Target{Group: r.Target.Group, Role: r.Target.Role, Pick: fault.Self},
 			Profiles: r.Profiles,
