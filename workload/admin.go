@@ -12,7 +12,8 @@ import (
 
 // Admin is an administrative operation, such as a snapshot, a compaction, a leadership transfer or the removal of a
 // member for a while. An operator calls it alongside the faults, and repeats it while a server is away. An error of Do fails no run,
-// unless it is [Unexpected]. [Members] changes the members for good.
+// unless it is [Unexpected]. If the test has kills or power losses, some of them aim at the operation.
+// [Members] changes the members for good.
 type Admin struct {
 	// Name is what the history calls the operation, such as "transfer". Required.
 	Name string
@@ -116,14 +117,14 @@ func (c *caller) administer(round int, a Admin) {
 	r := c.process.Rand
 	target, lasts := c.drawServer(r), time.Duration(r.Int64N(int64(2*c.times.takeover)))
 	if a.Undo == nil {
-		c.begin(round, a, target, c.drawInterruption(r))
+		c.beginAdmin(round, a, target, c.drawInterruption(r))
 		return
 	}
 	undo := a.undo(target)
 	if !c.beginChange(undo) {
 		return
 	}
-	c.begin(round, a, target, c.drawInterruption(r))
+	c.beginAdmin(round, a, target, c.drawInterruption(r))
 	c.client.Sleep(max(min(lasts, c.quiet()-c.now()), 0))
 	for c.now() < c.quiet() {
 		if c.callAny(round, undo).Status == history.OK {

@@ -37,7 +37,7 @@ func (c *cluster) addLastDeleter() {
 			follow := func(*caller, int) {}
 			if len(admins) > 0 {
 				a, target, moment := admins[r.IntN(len(admins))], c.drawServer(r), c.drawInterruption(r)
-				follow = func(me *caller, round int) { me.begin(round, a, target, moment) }
+				follow = func(me *caller, round int) { me.beginAdmin(round, a, target, moment) }
 			}
 			return func(me *caller, round int) {
 				me.client.Sleep(fullSpeed * c.times.tick) // for the writes that have begun
@@ -52,7 +52,7 @@ func (c *cluster) addLastDeleter() {
 // rests silences the clients now and then while writes succeed. It returns 1 if such a rest begins at this tick.
 func (p pace) rests() int {
 	const takeovers = 2 // for a rest, and on average between two rests
-	// A rest restarts the bound on progress, so an outage of minutes has none.
+	// Each rest restarts the bound on progress. Rests during an outage of minutes would therefore hide a stall.
 	isEarly := p.now() < p.parts.Plan.Ready+p.times.faultPhase
 	if !isEarly || p.isSilent || !p.hasWritten || p.isFailing || p.oneIn(takeovers*ticksPerTakeover) == 0 {
 		return 0

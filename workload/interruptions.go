@@ -16,8 +16,8 @@ import (
 type interruption struct {
 	server string
 	after  time.Duration // from the call
-	// pause, unless it is 0, then waits until the server has written nothing for that long. The operation has ended, and the
-	// server may have put off its last writes.
+	// pause, unless it is 0, delays the point further, until the server has written nothing for that long. The operation
+	// has probably ended then, and its last writes may still be in a buffer.
 	pause time.Duration
 }
 
@@ -37,8 +37,8 @@ func (c *cluster) drawInterruption(r *rand.Rand) interruption {
 	return moment
 }
 
-// begin calls [Admin.Do].
-func (c *caller) begin(round int, a Admin, target string, moment interruption) {
+// beginAdmin calls [Admin.Do], and schedules the point at which a crash may interrupt it.
+func (c *caller) beginAdmin(round int, a Admin, target string, moment interruption) {
 	c.simulator(func() {
 		server := c.parts.Sim.Node(moment.server)
 		c.parts.Sim.After(moment.after, func() {
