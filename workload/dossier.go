@@ -403,6 +403,21 @@ func (d *dossier) controls() (values []string) {
 	return values
 }
 
+// neighborsOf returns the last confirmed writes that have begun before a write has ended. That write may be nil.
+func (d *dossier) neighborsOf(write *run.Call) (neighbors []*history.Operation) {
+	const most = 8
+	if write == nil || write.Value == "" {
+		return nil
+	}
+	for _, r := range slices.Backward(d.cluster.records) {
+		isEarlier := r.ID != write.ID && r.Invoke.Event <= max(write.Invoke.Event, write.Return.Event)
+		if isEarlier && r.Status == history.OK && d.valueOf(r.Operation) != "" && len(neighbors) < most {
+			neighbors = append(neighbors, r.Operation)
+		}
+	}
+	return neighbors
+}
+
 // call returns nil for nil.
 func (d *dossier) call(op *history.Operation) *run.Call {
 	if op == nil {

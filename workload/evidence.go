@@ -171,6 +171,7 @@ func (c *cluster) violationOf(found verdict) run.Violation {
 	}
 	d.addRepeat(&v)
 	d.addGists(&v)
+	v.Neighbors = d.calls(d.neighborsOf(cmp.Or(v.Missed, v.Shown)))
 	d.addSamples(&v)
 	return v
 }

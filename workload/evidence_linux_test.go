@@ -81,7 +81,7 @@ func (d *diary) load() {
 
 func (d *diary) save() {
 	var data bytes.Buffer
-	if d.has("compresses") {
+	if d.has("compresses") && (!d.has("when-large") || len(d.Values) > 2) {
 		w := gzip.NewWriter(&data)
 		_, _ = json.NewEncoder(w).Encode(d), w.Close()
 	} else {
@@ -191,6 +191,7 @@ func lineWith(t *testing.T, comment string) string {
 
 func TestFailureNamesItsCause(t *testing.T) {
 	faultline.ContinueSimulated(t)
+	const absence = "no disk|had not|no longer|has it"
 	for _, c := range []struct {
 		bugs      string
 		says      []string
@@ -207,7 +208,9 @@ func TestFailureNamesItsCause(t *testing.T) {
 			`removed the value from state; that was the last copy \(` + lineWith(t, "replaces"),
 			`responded to get\(\w+\) with nothing \(` + lineWith(t, "responds"),
 		}},
-		{bugs: "forgets-keys compresses", says: []string{"no value shows on the disks"}, isNotSaid: "no disk|had not|no longer|has it"},
+		// Some releases of Go leave a small file plain.
+		{bugs: "forgets-keys compresses", says: []string{"(no value shows|only some values show) on the disks"}, isNotSaid: absence},
+		{bugs: "forgets-keys compresses when-large", says: []string{"only some values show on the disks"}, isNotSaid: absence},
 		{bugs: "forgets-count forgets-keys", says: []string{
 			`the same run has another cause`,
 			`\d  lost write +` + lineWith(t, "counts") + ` +Counter, `,

@@ -129,8 +129,10 @@ func (f *Follower) noteOperation(n *kernel.Node, op simdisk.Op, when simdisk.Whe
 
 func (f *Follower) beginOperation(key operation, data []byte) {
 	f.disks.showsValues = f.disks.showsValues || f.hasControl(data)
+	f.noteNeighborsWrite(key.node.Name(), data)
 	code := f.disks.callers[key.node]
 	f.active(func(v *value) {
+		v.noteWriteAt(f.machines.Sim.Event())
 		if code == nil {
 			code = callers()
 		}

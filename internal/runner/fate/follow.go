@@ -23,10 +23,11 @@ type Follower struct {
 	violations []run.Violation
 	isClient   map[string]bool
 
-	values   []*value
-	controls []*value // are searched only until a value has shown
-	changes  []change
-	moments  int // so far
+	values    []*value
+	controls  []*value // are searched only until a value has shown
+	neighbors []*neighbor
+	changes   []change
+	moments   int // so far
 
 	wire    wire
 	disks   disks
@@ -54,6 +55,8 @@ type value struct {
 	text         string
 	patterns     [][]byte
 	since, until uint64 // the events between which it is followed
+	returned     uint64 // the event at which its write has ended
+	mayBeWritten bool   // a server has written to its disk during that call
 	sightings    []sighting
 	moves        []sighting         // to another file of the same disk, as by a rename
 	receivers    []string           // have got it from another server; only until values are known to show
@@ -109,11 +112,12 @@ func (f *Follower) add(v *run.Violation) {
 			continue
 		}
 		if f.valueOf(write) == nil {
-			f.values = append(f.values, newValue(write.Value, write.Invoke.Event))
+			f.values = append(f.values, valueOfWrite(write))
 		}
 		followed := f.valueOf(write)
 		followed.until = max(followed.until, end)
 	}
+	f.addNeighbors(v, end)
 	if f.controls == nil {
 		for _, text := range v.Controls {
 			f.controls = append(f.controls, newValue(text, 0))
@@ -124,6 +128,15 @@ func (f *Follower) add(v *run.Violation) {
 func newValue(text string, since uint64) *value {
 	return &value{text: text, patterns: patternsOf(text), since: since, copies: map[string]*copies{}}
 }
+
+func valueOfWrite(write *run.Call) *value {
+	v := newValue(write.Value, write.Invoke.Event)
+	v.returned = write.Return.Event
+	return v
+}
+
+// noteWriteAt takes the event at which a server writes to its disk, after the call with this value has begun.
+func (v *value) noteWriteAt(event uint64) { v.mayBeWritten = v.mayBeWritten || event <= v.returned }
 
 // valueOf returns the value that a call has written, or nil. The call may be nil.
 func (f *Follower) valueOf(write *run.Call) *value {

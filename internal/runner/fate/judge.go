@@ -157,21 +157,21 @@ func (q *inquiry) judgeMissed(v *value) (state string) {
 	switch {
 	case isStored:
 		fate, state = finding.Withheld, "had the value in "+stored.file+", and "
-	case isGone:
+	case isGone && (gone.kind == artifact.ValueLost || !q.disksHideValues()): // or it may have been compressed
 		fate, state = finding.Destroyed, "no longer had the value on its disk, and "
 		if q.tellRemoval(v, gone); gone.kind == artifact.ValueRemoved {
 			fate, role, code = finding.Removed, finding.Removes, gone.code
 		}
-	case isReceived && q.disks.showsValues:
+	case isReceived && q.seesDisks():
 		fate, state = finding.Unreceived, fmt.Sprintf("had received the value at %v but not stored it, and ", rounded(received.time))
 	case isReceived:
 		fate, state = finding.Withheld, fmt.Sprintf("had received the value at %v, and ", rounded(received.time))
 		if q.Cause.AfterRestart { // no disk shows whether it has kept the value
 			fate = finding.Forgotten
 		}
-	case q.wire.showsValues:
+	case q.seesWire():
 		fate, state = finding.Unreceived, "had not received the value, and "
-	case q.disks.showsValues:
+	case q.seesDisks():
 		fate, state = finding.Unreceived, "had not stored the value, and "
 	}
 	if part, isKept := q.tellKept(); isKept && !isStored && fate != finding.Removed {
@@ -209,12 +209,12 @@ func (q *inquiry) earlyConfirmation(v *value) finding.Fate {
 	if q.confirmed.from == "" {
 		return ""
 	}
-	switch n := q.count(v, q.confirmed.moment); {
-	case q.disks.showsValues && n.written == 0:
+	switch n, seesDisks := q.count(v, q.confirmed.moment), q.seesDisksAtConfirmation(v); {
+	case seesDisks && n.written == 0:
 		return finding.Unstored
-	case q.disks.showsValues && n.synced == 0:
+	case seesDisks && n.synced == 0:
 		return finding.Unsynced
-	case q.disks.showsValues && n.written <= q.Members/2, q.wire.showsValues && n.received <= q.Members/2:
+	case seesDisks && n.written <= q.Members/2, q.seesWire() && n.received <= q.Members/2:
 		return finding.Minority
 	}
 	return ""

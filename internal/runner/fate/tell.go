@@ -70,11 +70,11 @@ func (q *inquiry) describeCopies(v *value, at moment) string {
 	if v == nil {
 		return ""
 	}
-	n, all := q.count(v, at), len(q.Servers)
+	n, all, seesDisks := q.count(v, at), len(q.Servers), q.seesDisksAtConfirmation(v)
 	switch {
-	case !q.disks.showsValues && q.wire.showsValues:
+	case !seesDisks && q.seesWire():
 		return fmt.Sprintf(", when %d of %s had received it", n.received, human.Plural(all, "server"))
-	case !q.disks.showsValues:
+	case !seesDisks:
 		return ""
 	case n.written == 0:
 		return ", when it was on no disk"
@@ -157,9 +157,13 @@ func (q *inquiry) noteBlindSpots() {
 	}
 	if !q.wire.showsValues && len(q.Servers) > 1 {
 		note("no value shows in the messages between the servers; they send none, or TLS, compression or another encoding hides it")
+	} else if q.wire.hidesValues {
+		note("only some values show in the messages between the servers; compression or another encoding hides the others")
 	}
 	if !q.disks.showsValues {
 		note("no value shows on the disks; the servers store none, or encryption, compression or another encoding hides it")
+	} else if q.disksHideValues() {
+		note("only some values show on the disks; the servers do not store the others, or compression or another encoding hides them")
 	}
 }
 

@@ -35,6 +35,7 @@ type wire struct {
 	heard    map[string]kernel.Time // when each server has last read from another server
 
 	showsValues bool // some value was seen as it spread between the servers
+	hidesValues bool // some server has had a value that no message has shown
 }
 
 // channel is one direction of a connection, or else of a link.
@@ -138,6 +139,7 @@ func (f *Follower) noteRead(c channel) {
 
 // noteSend notes that a server sends some bytes. code is nil if the sender runs on the simulator's stack.
 func (f *Follower) noteSend(c channel, data []byte, code *kernel.Code) {
+	f.noteNeighborsUse(c.from, data)
 	isWanted, hasValue, feeds := f.isAwaited(""), false, f.feedsWith(c, data)
 	f.active(func(v *value) { hasValue = hasValue || v.isIn(data) })
 	if code == nil && (isWanted || hasValue || len(feeds) > 0) {
@@ -169,6 +171,7 @@ func (f *Follower) noteArrival(c channel, has func(*value) bool) {
 		f.wire.heard[c.to] = f.machines.Sim.Now()
 		f.noteVisibility(c.to, has)
 	}
+	f.noteNeighborsArrival(c.to, has)
 	f.active(func(v *value) {
 		if has(v) {
 			v.copiesAt(c.to).isExpected = true

@@ -31,6 +31,8 @@ type Violation struct {
 
 	// Controls are values that were confirmed early in the run. Where none of them shows, no value can be seen.
 	Controls []string
+	// Neighbors are writes that were confirmed shortly before Missed or Shown, or with it. Where one of them is hidden, any value may be.
+	Neighbors []Call
 }
 
 // Call is an operation of a workload.
