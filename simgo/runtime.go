@@ -102,6 +102,7 @@ type Runtime struct {
 	ended          bool          // a process has, and is among the live ones
 	redraws        []kernel.Time // moments to come from which on the run draws something else
 	laterSeeds     []uint64      // from which it can draw its algorithm then
+	lastSeedAt     kernel.Time   // when it draws from the last of them
 	aimsStallsAt   kernel.Time   // see [Runtime.AimStalls]; 0 for never
 	suspendsStalls bool          // see [Runtime.SuspendStalls]
 	hasNewOptions  bool          // the runtime does not know them yet
@@ -193,11 +194,11 @@ func New(cfg *kernel.Config) (*Runtime, error) {
 	}
 	r.options.clocks = r.clocks
 	for _, b := range cfg.Branches {
-		r.redraws = append(r.redraws, b.At)
+		r.redraws, r.lastSeedAt = append(r.redraws, b.At), max(r.lastSeedAt, b.At)
 		r.laterSeeds = append(r.laterSeeds, b.Again(kernel.NewStream(cfg.Seed, redrawStream)).At(0))
 	}
 	if cfg.Redraw.Salt != 0 {
-		r.redraws = append(r.redraws, cfg.Redraw.At)
+		r.redraws, r.lastSeedAt = append(r.redraws, cfg.Redraw.At), max(r.lastSeedAt, cfg.Redraw.At)
 		slices.Sort(r.redraws)
 		r.options.counts, r.options.countsLibrary = true, true // see prepareRedraws
 	}
@@ -413,6 +414,9 @@ func (r *Runtime) applyOptions() {
 	r.hasNewOptions, o.replay = false, o.replay && !r.sim.Redrawn()
 	if r.suspendsStalls {
 		o.stallLimit = -1
+	}
+	if !o.replay && !r.allowsVisits && r.sim.Now() >= r.lastSeedAt {
+		o.countOnlyForItself()
 	}
 	door.reseed(&o)
 }

@@ -49,6 +49,7 @@ func (r *Runtime) AimStalls(from kernel.Time) {
 	r.aimsStallsAt = from
 	if len(r.redraws) == 0 || from < r.redraws[0] { // no branch has begun by then
 		r.laterSeeds = append(r.laterSeeds, kernel.NewStream(r.options.seed, redrawStream).At(0))
+		r.lastSeedAt = max(r.lastSeedAt, from)
 	}
 	r.redraws = append(r.redraws, from)
 	slices.Sort(r.redraws)
@@ -108,6 +109,11 @@ func (r *Runtime) prepareRedraws() {
 		later.drawSearch(seed)
 		o.counts, o.countsLibrary = o.counts || later.counts, o.countsLibrary || later.library >= libraryEntries
 	}
+}
+
+// countOnlyForItself ends the counts that only the other seeds of a run have needed.
+func (o *runOptions) countOnlyForItself() {
+	o.counts, o.countsLibrary = o.algorithm != inOrder, false
 }
 
 // Alternative is a choice that a run could have made. A systematic search adds it to the choices that
