@@ -132,7 +132,7 @@ func (f *Follower) beginOperation(key operation, data []byte) {
 	f.noteNeighborsWrite(key.node.Name(), data)
 	code := f.disks.callers[key.node]
 	f.active(func(v *value) {
-		v.noteWriteAt(f.machines.Sim.Event())
+		f.noteChanceToStore(v, key.node.Name())
 		if code == nil {
 			code = callers()
 		}

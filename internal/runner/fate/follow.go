@@ -54,9 +54,10 @@ type change struct {
 type value struct {
 	text         string
 	patterns     [][]byte
-	since, until uint64 // the events between which it is followed
-	returned     uint64 // the event at which its write has ended
-	mayBeWritten bool   // a server has written to its disk during that call
+	since, until uint64   // the events between which it is followed
+	returned     uint64   // the event at which its write has ended
+	holders      []string // the server that this call has gone to, and those at which the value was seen to arrive
+	mayBeWritten bool     // see [Follower.noteChanceToStore]
 	sightings    []sighting
 	moves        []sighting         // to another file of the same disk, as by a rename
 	receivers    []string           // have got it from another server; only until values are known to show
@@ -131,12 +132,15 @@ func newValue(text string, since uint64) *value {
 
 func valueOfWrite(write *run.Call) *value {
 	v := newValue(write.Value, write.Invoke.Event)
-	v.returned = write.Return.Event
+	v.returned, v.holders = write.Return.Event, []string{write.Node}
 	return v
 }
 
-// noteWriteAt takes the event at which a server writes to its disk, after the call with this value has begun.
-func (v *value) noteWriteAt(event uint64) { v.mayBeWritten = v.mayBeWritten || event <= v.returned }
+func (v *value) addHolder(server string) {
+	if !slices.Contains(v.holders, server) {
+		v.holders = append(v.holders, server)
+	}
+}
 
 // valueOf returns the value that a call has written, or nil. The call may be nil.
 func (f *Follower) valueOf(write *run.Call) *value {

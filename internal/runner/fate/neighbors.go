@@ -12,8 +12,7 @@ import (
 // neighbor is the value of such a write.
 type neighbor struct {
 	*value
-	holders  []string // the server that the client has called, and those at which the value was seen to arrive
-	sentBy   uint64   // the event up to which it is followed in messages
+	sentBy   uint64 // the event up to which it is followed in messages
 	isOnDisk bool
 }
 
@@ -24,7 +23,7 @@ func (f *Follower) addNeighbors(v *run.Violation, end uint64) {
 		sentBy = max(sentBy, c.Return.Event)
 	}
 	for _, c := range v.Neighbors {
-		n := &neighbor{value: valueOfWrite(&c), holders: []string{c.Node}, sentBy: sentBy}
+		n := &neighbor{value: valueOfWrite(&c), sentBy: sentBy}
 		n.until = max(end, sentBy)
 		f.neighbors = append(f.neighbors, n)
 	}
@@ -34,7 +33,7 @@ func (f *Follower) addNeighbors(v *run.Violation, end uint64) {
 func (f *Follower) noteNeighborsArrival(server string, has func(*value) bool) {
 	for _, n := range f.neighbors {
 		if n.isAwaitedAt(server, f.machines.Sim.Event()) && has(n.value) {
-			n.holders = append(n.holders, server)
+			n.addHolder(server)
 		}
 	}
 }
@@ -58,13 +57,20 @@ func (f *Follower) noteNeighborsWrite(server string, data []byte) {
 	event := f.machines.Sim.Event()
 	for _, n := range f.neighbors {
 		if n.since <= event && event <= n.until && !n.isOnDisk {
-			n.noteWriteAt(event)
+			f.noteChanceToStore(n.value, server)
 			n.isOnDisk = n.isIn(data)
 		}
 	}
 }
 
-// disksHideValues reports whether a neighbor has never shown on a disk, although a server has written before its confirmation.
+// noteChanceToStore takes a server that writes to its disk. It notes whether that write can have a value that is not confirmed yet.
+func (f *Follower) noteChanceToStore(v *value, server string) {
+	if f.machines.Sim.Event() <= v.returned && (slices.Contains(v.holders, server) || !f.seesWire()) {
+		v.mayBeWritten = true
+	}
+}
+
+// disksHideValues reports whether a neighbor has never shown on a disk, although it may have been written.
 func (f *Follower) disksHideValues() bool {
 	return slices.ContainsFunc(f.neighbors, func(n *neighbor) bool { return n.mayBeWritten && !n.isOnDisk })
 }

@@ -175,6 +175,7 @@ func (f *Follower) noteArrival(c channel, has func(*value) bool) {
 	f.active(func(v *value) {
 		if has(v) {
 			v.copiesAt(c.to).isExpected = true
+			v.addHolder(c.to)
 			f.note(v, sighting{kind: artifact.ValueReceived, node: c.to, from: c.from, code: f.wire.senders[c]})
 		}
 	})
