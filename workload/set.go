@@ -46,11 +46,12 @@ func (s Set) addTo(c *cluster) error {
 
 type set struct {
 	Set
-	cluster *cluster
-	adds    int      // that have ended
-	present []string // the confirmed members that no client has begun to remove
-	pages   int      // of the latest listing
-	cursor  string   // the first one that has a short member in it
+	cluster   *cluster
+	adds      int      // that have ended
+	present   []string // the confirmed members that no client has begun to remove
+	pages     int      // of the latest listing
+	readBacks int      // that have got their first page
+	cursor    string   // the first one that has a short member in it
 }
 
 func (*set) name() string { return "Set" }
@@ -190,7 +191,21 @@ func (s *set) list(request pageRequest) operation {
 func (s *set) change(f function, do func(Call, string) error, member string) operation {
 	op := operation{object: s, function: f, args: element(member), call: withoutOutput(func(c Call) error { return do(c, whole(member)) })}
 	if s.pages <= cheapListing {
-		op.readBack = new(s.list(pageRequest{}))
+		op.readBack = new(s.readBack())
+	}
+	return op
+}
+
+// readBack returns the listing that follows a write. Many clients repeat it, also after the set has grown. Then most of them
+// stop after the first page.
+func (s *set) readBack() operation {
+	op := s.list(pageRequest{})
+	nextPage := op.then
+	op.then = func(done *history.Operation) *operation {
+		if s.readBacks++; s.readBacks%max(s.pages/cheapListing, 1) != 0 {
+			return nil
+		}
+		return nextPage(done)
 	}
 	return op
 }
