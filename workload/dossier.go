@@ -404,14 +404,20 @@ func (d *dossier) controls() (values []string) {
 }
 
 // neighborsOf returns the last confirmed writes that have begun before a write has ended. That write may be nil.
+// A read must have shown each of them, because a write that was confirmed too early may have taken no effect.
 func (d *dossier) neighborsOf(write *run.Call) (neighbors []*history.Operation) {
-	const most = 8
+	const most, reach = 8, 512
 	if write == nil || write.Value == "" {
 		return nil
 	}
-	for _, r := range slices.Backward(d.cluster.records) {
+	all, wasRead := d.cluster.records, map[string]bool{}
+	at := slices.IndexFunc(all, func(r record) bool { return r.ID == write.ID })
+	for _, r := range slices.Backward(all[max(at-reach, 0):min(at+reach, len(all))]) {
+		for _, value := range d.shows(r.Operation) {
+			wasRead[value] = true
+		}
 		isEarlier := r.ID != write.ID && r.Invoke.Event <= max(write.Invoke.Event, write.Return.Event)
-		if isEarlier && r.Status == history.OK && d.valueOf(r.Operation) != "" && len(neighbors) < most {
+		if value := d.valueOf(r.Operation); isEarlier && r.Status == history.OK && value != "" && wasRead[value] && len(neighbors) < most {
 			neighbors = append(neighbors, r.Operation)
 		}
 	}

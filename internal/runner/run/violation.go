@@ -31,7 +31,7 @@ type Violation struct {
 
 	// Controls are values that were confirmed early in the run. Where none of them shows, no value can be seen.
 	Controls []string
-	// Neighbors are writes that were confirmed shortly before Missed or Shown, or with it. Where one of them is hidden, any value may be.
+	// Neighbors are writes that have taken effect shortly before Missed or Shown, or with it. Where one of them is hidden, any value may be.
 	Neighbors []Call
 }
 
