@@ -27,7 +27,9 @@ func (f founder) Start() {
 	if err != nil {
 		panic(err)
 	}
-	_ = file.Sync()
+	if err := file.Sync(); err != nil {
+		panic(err)
+	}
 	f.n.AfterFunc(time.Microsecond, func() { _, _ = file.Write([]byte(f.n.Name())) })
 }
 

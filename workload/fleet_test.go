@@ -77,6 +77,8 @@ func newFleet(w *faultline.World, b blueprint) *fleet {
 func fileOf(version string) string { return strings.Repeat(version, 200) }
 
 // start takes the file that a server has found, and may save another.
+//
+//faultline:allow blocking only ordinary programs can find the mutex locked
 func (f *fleet) start(name, version, file string, save func(content string) error) {
 	if f.inspect(name, version, file) && (file == fileOf(version) || save(fileOf(version)) == nil) {
 		f.mu.Lock()
@@ -86,6 +88,8 @@ func (f *fleet) start(name, version, file string, save func(content string) erro
 }
 
 // inspect reports whether a server accepts its file.
+//
+//faultline:allow blocking only ordinary programs can find the mutex locked
 func (f *fleet) inspect(name, version, file string) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -159,6 +163,7 @@ func (f *fleet) whyNot(name, key string) string {
 	return ""
 }
 
+//faultline:allow blocking only ordinary programs can find the mutex locked
 func (f *fleet) serve(name string, c command) reply {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -117,10 +117,7 @@ func TestTruncatedFilesGiveOneClearError(t *testing.T) {
 	}
 	for _, name := range slices.Sorted(maps.Keys(b.files)) {
 		data := b.files[name]
-		whole := len(data)
-		if !strings.HasSuffix(name, ".jsonl") {
-			whole = len(bytes.TrimRight(data, "\n")) // the rest is no loss
-		}
+		whole := len(bytes.TrimRight(data, "\n")) // the rest is no loss
 		commands := [][]string{{"replay", "--print", b.dir}, {"show", b.dir}, {"open", "--print", b.dir}, {"explain", "--json", b.dir}}
 		switch name {
 		case "trace.jsonl":
