@@ -106,7 +106,7 @@ func bounds(isChecked func(*history.Operation) bool) check.Counter {
 
 func (n *counter) checkWritten(ops operations) error {
 	if err := bounds(isCount).Check(fromTheStart(ops, isCount)); err != nil {
-		return overcount{err}
+		return overcount{explainEarlyReads(err)}
 	}
 	return nil
 }

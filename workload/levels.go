@@ -84,7 +84,7 @@ func (h hearing) judgeOrder(o leveled) verdict {
 	err := h.someReading(func(isFinal func(*history.Operation) bool) error { return h.checkOrder(o, isFinal) })
 	switch {
 	case err != nil:
-		found := disorder(fmt.Errorf("%w\na read that may be stale is shown as if it had begun at 0s", err))
+		found := disorder(explainEarlyReads(err))
 		if h.checkOrder(o, func(*history.Operation) bool { return false }) == nil { // only the final reads are to blame
 			found.ahead = open
 		}
@@ -132,6 +132,11 @@ func fromTheStart(ops operations, mayBeStale func(*history.Operation) bool) oper
 		stale = append(stale, &early)
 	}
 	return slices.Values(append(stale, others...))
+}
+
+// explainEarlyReads is for an error that quotes the operations of [fromTheStart].
+func explainEarlyReads(err error) error {
+	return fmt.Errorf("%w\na read that may be stale is shown as if it had begun at 0s", err)
 }
 
 // withoutRefusals returns a history in which the operations that were refused have an unknown outcome.
