@@ -53,6 +53,6 @@ func setup(w *faultline.World, drawn settings, planted bugs) []*faultline.Node {
 		m.main()
 	})
 	w.Faults(nil) // in place of the workload's default
-	addWorkload(w, members, drawn)
+	addWorkload(w, members, drawn, planted)
 	return members
 }
