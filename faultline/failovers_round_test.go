@@ -27,8 +27,8 @@ func (f founder) Start() {
 	if err != nil {
 		panic(err)
 	}
-	if err := file.Sync(); err != nil {
-		panic(err)
+	if file.Sync() != nil { // it was killed
+		return
 	}
 	f.n.AfterFunc(time.Microsecond, func() { _, _ = file.Write([]byte(f.n.Name())) })
 }
