@@ -78,8 +78,8 @@ type audit struct {
 	mu       sync.Mutex         // guards messages from the programs of several clients
 	messages map[uint64]message // by sequence number
 
-	oldest      uint64        // of the messages that are due and missing
-	oldestSince time.Duration // when it has become that
+	oldest      uint64        // the first message that is due and missing
+	oldestSince time.Duration // when that field has last changed
 }
 
 type message struct {

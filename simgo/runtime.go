@@ -416,7 +416,7 @@ func (r *Runtime) applyOptions() {
 		o.stallLimit = -1
 	}
 	if !o.replay && !r.allowsVisits && r.sim.Now() >= r.lastSeedAt {
-		o.countOnlyForItself()
+		o.stopNeedlessCounts()
 	}
 	door.reseed(&o)
 }

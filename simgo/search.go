@@ -111,8 +111,8 @@ func (r *Runtime) prepareRedraws() {
 	}
 }
 
-// countOnlyForItself ends the counts that only the other seeds of a run have needed.
-func (o *runOptions) countOnlyForItself() {
+// stopNeedlessCounts is for the last seed of a run. It stops counting the visits that only the run's other seeds needed.
+func (o *runOptions) stopNeedlessCounts() {
 	o.counts, o.countsLibrary = o.algorithm != inOrder, false
 }
 

@@ -157,7 +157,7 @@ func (q *inquiry) judgeMissed(v *value) (state string) {
 	switch {
 	case isStored:
 		fate, state = finding.Withheld, "had the value in "+stored.file+", and "
-	case isGone && (gone.kind == artifact.ValueLost || !q.disksHideValues()): // or it may have been compressed
+	case isGone && (gone.kind == artifact.ValueLost || !q.disksHideValues()): // a rewrite may only have compressed it
 		fate, state = finding.Destroyed, "no longer had the value on its disk, and "
 		if q.tellRemoval(v, gone); gone.kind == artifact.ValueRemoved {
 			fate, role, code = finding.Removed, finding.Removes, gone.code
