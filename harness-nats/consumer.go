@@ -23,7 +23,8 @@ type worker struct {
 	js jetstream.JetStream
 }
 
-// work stays busy once the faults are over, so that a backlog is not taken for messages that never come.
+// work runs a worker. Once the faults are over, it makes no pauses and fetches all that it can get. A backlog is
+// otherwise taken for messages that never come.
 func (s store) work(c *faultline.Client) {
 	js, err := connect("n1,n2,n3", nats.RetryOnFailedConnect(true))
 	if err != nil {
@@ -44,8 +45,11 @@ func (w worker) take() (count int) {
 	if err != nil {
 		return 0
 	}
-	asked := w.audit.now()
-	batch, err := shared.Fetch(w.settings.Batch, jetstream.FetchMaxWait(time.Second))
+	asked, size := w.audit.now(), w.settings.Batch
+	if w.audit.isQuiet() {
+		size = w.settings.MaxAckPending
+	}
+	batch, err := shared.Fetch(size, jetstream.FetchMaxWait(time.Second))
 	if err != nil {
 		return 0
 	}
@@ -77,9 +81,6 @@ type audit struct {
 
 	mu       sync.Mutex         // guards messages from the programs of several clients
 	messages map[uint64]message // by sequence number
-
-	oldest      uint64        // the first message that is due and missing
-	oldestSince time.Duration // when that field has last changed
 }
 
 type message struct {
@@ -126,23 +127,14 @@ func (a *audit) acknowledged(sequence uint64) {
 	})
 }
 
-// complete returns an error until all messages that are due were delivered. A slow cluster can need longer than [Liveness] for
-// the backlog of a flood. So at the end of that time it suffices that the oldest missing message still changes.
+// complete returns an error until all messages that are due were delivered.
 func (a *audit) complete() error {
-	const longestPause = 5 * time.Second
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	missing := slices.DeleteFunc(slices.Sorted(maps.Keys(a.messages)), func(sequence uint64) bool {
 		return !a.messages[sequence].isDue || a.messages[sequence].isDelivered
 	})
 	if len(missing) == 0 {
-		return nil
-	}
-	if missing[0] != a.oldest {
-		a.oldest, a.oldestSince = missing[0], a.now()
-	}
-	quiet, _ := a.world.QuietAt()
-	if isLastSecond := a.now() > quiet+Liveness-time.Second; isLastSecond && a.now()-a.oldestSince < longestPause {
 		return nil
 	}
 	return fmt.Errorf("%d confirmed messages were not delivered; the first is message %d", len(missing), missing[0])
