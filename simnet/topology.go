@@ -29,11 +29,11 @@ func (n *Network) Open(from, to string) bool {
 	return p != nil && q != nil && n.open(p, q)
 }
 
-// Disturbed reports whether an effect, such as a cut, a loss or a delay, is on the link from one
-// node to another.
-func (n *Network) Disturbed(from, to string) bool {
-	p, q := n.ports[from], n.ports[to]
-	return p != nil && q != nil && slices.ContainsFunc(n.effects, func(e *Effect) bool { return e.links.contains(pair{p.index, q.index}) })
+// Disturbed reports whether an effect, such as a cut, a loss or a delay, is on a link between two ports, in either direction.
+func (n *Network) Disturbed(a, b *Port) bool {
+	return slices.ContainsFunc(n.effects, func(e *Effect) bool {
+		return e.links.contains(pair{a.index, b.index}) || e.links.contains(pair{b.index, a.index})
+	})
 }
 
 // Version changes whenever an effect begins or ends, or settings change.

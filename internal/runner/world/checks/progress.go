@@ -11,6 +11,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/world/machines"
 	"github.com/hmdsefi/faultline/internal/runner/world/plan"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simnet"
 )
 
 // Progress adds a check that is called after each period in which faults have spared a majority.
@@ -136,6 +137,7 @@ type calm struct {
 type peer struct {
 	calm
 	node  *kernel.Node
+	port  *simnet.Port
 	state kernel.State
 	boot  int
 }
@@ -206,7 +208,7 @@ func (p *progress) begin() {
 	}
 	p.servers = len(servers)
 	for _, n := range slices.Concat(servers, p.machines.Group(machines.Clients)) {
-		p.peers = append(p.peers, &peer{node: n.Node})
+		p.peers = append(p.peers, &peer{node: n.Node, port: n.Port})
 	}
 	p.links = make([][]calm, p.servers)
 	for i := range p.links {
@@ -262,8 +264,7 @@ func (p *progress) lookAtLinks() {
 	p.network = net.Version()
 	for i, s := range p.peers[:p.servers] {
 		for j, other := range p.peers {
-			a, b := s.node.Name(), other.node.Name()
-			p.links[i][j].note(net.Disturbed(a, b) || net.Disturbed(b, a), now)
+			p.links[i][j].note(net.Disturbed(s.port, other.port), now)
 		}
 	}
 }
