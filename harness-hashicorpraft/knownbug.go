@@ -5,6 +5,7 @@ import (
 	"io"
 	"os"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -53,9 +54,13 @@ func (t *transport) SetHeartbeatHandler(handle func(raft.RPC)) {
 	}
 }
 
-// InstallSnapshot ends the process if a peer gets one snapshot again. The next leader begins at the end of its log.
+// InstallSnapshot ends the process if a peer gets one snapshot again, or has compacted its log beyond that snapshot.
+// The next leader begins at the end of its log.
 func (t *transport) InstallSnapshot(id raft.ServerID, to raft.ServerAddress, req *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
 	err := t.NetworkTransport.InstallSnapshot(id, to, req, resp, data)
+	if err != nil && strings.Contains(err.Error(), olderSnapshot) && t.bugs.avoids(compactedPeer) {
+		os.Exit(1)
+	}
 	if err != nil || !resp.Success {
 		return err
 	}
@@ -75,6 +80,9 @@ func (t *transport) AppendEntries(id raft.ServerID, to raft.ServerAddress, req *
 	return err
 }
 
+// olderSnapshot is in the error of [newerSnapshots]. Raft passes an error to the leader as text.
+const olderSnapshot = "the snapshot is too old"
+
 // newerSnapshots is the workaround for [lateSnapshot]. It refuses a snapshot that is older than the member's latest snapshot.
 type newerSnapshots struct{ raft.SnapshotStore }
 
@@ -85,7 +93,7 @@ func (s newerSnapshots) Create(version raft.SnapshotVersion, index, term uint64,
 		return nil, err
 	}
 	if len(known) > 0 && known[0].Index > index {
-		return nil, fmt.Errorf("the snapshot at %d is older than the snapshot at %d", index, known[0].Index)
+		return nil, fmt.Errorf("%s: it is at %d, and the member's latest is at %d", olderSnapshot, index, known[0].Index)
 	}
 	return s.SnapshotStore.Create(version, index, term, members, membersIndex, t)
 }
