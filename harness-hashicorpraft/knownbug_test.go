@@ -45,6 +45,30 @@ func TestOlderSnapshotIsRefused(t *testing.T) {
 	}
 }
 
+// TestStandInIsNeverStored passes the last entry of a snapshot from one log to another, as a leader does with a batch.
+func TestStandInIsNeverStored(t *testing.T) {
+	simulate(t)
+	const index = 5
+	for _, isCompacted := range []bool{false, true} {
+		var wasRead, wasStored bool
+		_, err := faultline.Once(faultline.Options{Duration: 500 * time.Millisecond}, 1, func(w *faultline.World) {
+			w.GoServer("n1", func(*faultline.Node) {
+				leader := tail{raft.NewInmemStore(), raft.NewInmemSnapshotStore()}
+				_, _ = leader.snapshots.Create(raft.SnapshotVersionMax, index, 2, raft.Configuration{}, 1, nil)
+				if !isCompacted {
+					_ = leader.StoreLog(&raft.Log{Index: index, Term: 2})
+				}
+				var entry raft.Log
+				wasRead = leader.GetLog(index, &entry) == nil && entry.Term == 2
+				wasStored = tail{LogStore: raft.NewInmemStore()}.StoreLogs([]*raft.Log{&entry}) == nil
+			})
+		})
+		if err != nil || !wasRead || wasStored == isCompacted {
+			t.Errorf("compacted: %v; read: %v, stored: %v, error: %v", isCompacted, wasRead, wasStored, err)
+		}
+	}
+}
+
 // TestLogStaysSealed kills a program that appends to a log of raft-wal, when the log is about to record that a
 // segment is full. After the restart, the log refuses every entry. One control kills at a write to a segment,
 // and the other control has the harness's workaround.

@@ -3,6 +3,7 @@ package hashicorpraft
 import (
 	"errors"
 	"os"
+	"slices"
 
 	"github.com/hashicorp/raft"
 )
@@ -14,18 +15,29 @@ type tail struct {
 	snapshots raft.SnapshotStore
 }
 
+// standIn is the data of an entry that has only the index and the term of the real entry.
+const standIn = "compacted"
+
 // GetLog also knows the term of the snapshot's last entry. Raft looks for that entry in the log whenever the log is longer.
-// A leader never sends the entry, because it does not find the entry before it.
 func (t tail) GetLog(index uint64, entry *raft.Log) error {
 	err := t.LogStore.GetLog(index, entry)
 	if !errors.Is(err, raft.ErrLogNotFound) || index < 2 {
 		return err
 	}
 	if known, _ := t.snapshots.List(); len(known) > 0 && known[0].Index == index {
-		*entry = raft.Log{Index: index, Term: known[0].Term, Type: raft.LogNoop}
+		*entry = raft.Log{Index: index, Term: known[0].Term, Type: raft.LogNoop, Data: []byte(standIn)}
 		return nil
 	}
 	return err
+}
+
+// StoreLogs ends the process if it gets a [standIn]. A leader sends one if it compacts its log while it reads a batch.
+// Its next try finds no entries, so it sends the snapshot.
+func (t tail) StoreLogs(entries []*raft.Log) error {
+	if slices.ContainsFunc(entries, func(e *raft.Log) bool { return string(e.Data) == standIn }) {
+		os.Exit(1)
+	}
+	return t.LogStore.StoreLogs(entries)
 }
 
 // IsMonotonic implements [raft.MonotonicLogStore]. Raft empties such a log after it has installed a snapshot, but goes on
