@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"compress/gzip"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"log"
@@ -151,6 +152,9 @@ func TestDiary(t *testing.T) {
 			drawn = []string{"refuses", "complains"}
 		}
 		w.GoServers(1, func(*faultline.Node) { (&diary{bugs: drawn}).serve() })
+		if bugs[0] == "unready" {
+			w.Ready(func(string) error { return errors.New("no peers") })
+		}
 		api := workload.HTTP{}
 		workloads := []workload.Workload{api.Keys("PUT /kv/{key}", "GET /kv/{key}")}
 		if strings.Contains(bugs[0], "count") {
@@ -221,6 +225,7 @@ func TestFailureNamesItsCause(t *testing.T) {
 			`n1 opened state, which was empty; the power loss at 3s had undone changes to it`,
 			`exited with code 1.*` + lineWith(t, "gives up"),
 		}},
+		{bugs: "unready", says: []string{`the system does not start\n\s*\n.*not ready: no peers`}, isNotSaid: `start: the server does not respond`},
 		{bugs: "refuses", says: []string{
 			`n1 confirmed put\(.*\); no later write succeeded\n.*kill on n1.*\n.*n1 started again`,
 			`n1, 1 time: tolerating a missed ping`,

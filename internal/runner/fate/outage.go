@@ -32,7 +32,10 @@ func (q *inquiry) judgeOutage(left *run.Evidence) {
 		q.Title = q.Summary.Headline
 		return
 	}
-	q.Summary.Headline = q.Harm + ": " + q.judgeRefusals(failed)
+	q.Summary.Headline = q.Harm
+	if len(failed) > 0 { // before the start, no client has asked a server
+		q.Summary.Headline += ": " + q.judgeRefusals(failed)
+	}
 	q.Title = q.Summary.Headline + q.judgeComplaints(left.Logs)
 }
 

@@ -117,7 +117,9 @@ func writeFates(b *strings.Builder, j Job, x *run.Result, small *shrinker.Result
 			b.WriteString("\nthe same run has another cause:\n")
 		}
 		b.WriteString(textPrefix + artifact.Visible(f.Summary.Headline) + "\n")
-		WriteIndented(b, strings.Join(f.Summary.Lines(), "\n"))
+		if lines := f.Summary.Lines(); len(lines) > 0 {
+			WriteIndented(b, strings.Join(lines, "\n"))
+		}
 		writeSection(b, "", callLines(f))
 		writeSection(b, "", locationLines(locationsOf(source.Complete(f.Location))))
 		if f.Damage == finding.Panic {
