@@ -144,8 +144,9 @@ func (t *trial) runShare(name string, seeds []string, shrink time.Duration) ([]f
 		budget = shrink.String()
 	}
 	out, err := t.command([]string{"FAULTLINE_SHRINK=" + budget, "FAULTLINE_SEED_LIST=@" + list}, t.binary(), "-test.v", "-test.timeout=4h", "-test.run="+t.bug.test())
-	if n, want := runs(out), len(seeds); n < want { // such as when the process has crashed
-		return nil, fmt.Errorf("%s: only %d of %d seeds were run:\n%s", t.bug.Module, n, want, out)
+	done := runs(out)
+	if done == 0 || done < len(seeds) && err == nil { // such as when the process has crashed
+		return nil, fmt.Errorf("%s: only %d of %d seeds were run:\n%s", t.bug.Module, done, len(seeds), out)
 	}
 	if err == nil {
 		return nil, nil
@@ -166,7 +167,11 @@ func (t *trial) runShare(name string, seeds []string, shrink time.Duration) ([]f
 	if len(failures) == 0 {
 		return nil, fmt.Errorf("%s: %w\n%s", t.bug.Module, err, out)
 	}
-	return failures, nil
+	if done >= len(seeds) {
+		return failures, nil
+	}
+	later, err := t.runShare(name, seeds[done:], shrink) // a test ends at a system that does not start
+	return append(failures, later...), err
 }
 
 // runs returns how many runs the output of a test says that there were.
