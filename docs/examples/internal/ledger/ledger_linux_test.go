@@ -205,7 +205,7 @@ func runLedger(t *testing.T, bug string, env ...string) string {
 	t.Helper()
 	child := exec.Command(os.Args[0], "-test.v", "-test.run=^TestLedger$", "-bug="+bug)
 	child.Env = append(child.Environ(), "FAULTLINE_ARTIFACTS="+t.TempDir(), "FAULTLINE_SHRINK=off",
-		"FAULTLINE_BUDGET=500ms", "FAULTLINE_SITES=off", "FAULTLINE_PARALLEL=1")
+		"FAULTLINE_SEEDS=", "FAULTLINE_BUDGET=500ms", "FAULTLINE_SITES=off", "FAULTLINE_PARALLEL=1")
 	child.Env = append(child.Env, env...)
 	output, _ := child.CombinedOutput() // it fails
 	return string(output)
