@@ -135,7 +135,7 @@ func requirements(t *testing.T) string {
 		t.Fatal(err)
 	}
 	var b strings.Builder
-	for _, module := range []string{"simgo", "internal", "human", "kernel"} { // this package and those that it imports
+	for _, module := range []string{"simgo", "internal", "human", "kernel", "strictjson"} { // this package and those that it imports
 		fmt.Fprintf(&b, "\nrequire github.com/hmdsefi/faultline/%s %s\n", module, release.Version)
 	}
 	for _, mod := range mods {
