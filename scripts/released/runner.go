@@ -92,6 +92,9 @@ func (r *runner) fixed(b bug) (string, error) {
 	if same := slices.DeleteFunc(slices.Clone(failures), func(f failure) bool { return !f.is(b) }); len(same) > 0 {
 		return "", fmt.Errorf("%s fails in the same way at seeds %s:\n%s", b.Without, seedsOf(same), same[0].out)
 	}
+	if len(failures) == r.pass {
+		return fmt.Sprintf("%s fails otherwise in all %d seeds, which says nothing about this bug", b.Without, r.pass), nil
+	}
 	return fmt.Sprintf("%s does not show it in %d seeds (%d fail otherwise)", b.Without, r.pass, len(failures)), nil
 }
 
