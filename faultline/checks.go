@@ -46,12 +46,12 @@ func (w *World) Invariant(name string, check func(n *Node) error, nodes ...*Node
 	if !w.parts.Checks.Reserve("Invariant", name, check != nil) {
 		return
 	}
-	w.Sim().Invariant(name, func(k *kernel.Node) error {
+	w.parts.Checks.Invariant(name, func(k *kernel.Node) error {
 		if w.parts.Debugger != nil {
 			w.parts.Debugger.BeforeCheck(name, check)
 		}
 		return check(w.node(k))
-	}, machines.Nodes(w.machinesFor("Invariant", name, nodes))...)
+	}, machines.Nodes(w.machinesFor("Invariant", name, nodes)))
 }
 
 // Final adds a check of the state at the end of a run that has not failed

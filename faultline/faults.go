@@ -63,7 +63,7 @@ func (w *World) role(call, name string, has func(n *Node) bool, add func(string,
 	}
 	add(name, func(k *kernel.Node) bool {
 		n := w.node(k)
-		return n != nil && has(n)
+		return n != nil && w.parts.Programs.Holds(func() bool { return has(n) })
 	})
 }
 
@@ -71,8 +71,12 @@ func (w *World) role(call, name string, has func(n *Node) bool, add func(string,
 // triggered. While a fault waits for it, it is called after every event, also in replays. It must
 // have no side effects.
 func (w *World) State(name string, holds func() bool) {
-	if w.before("State") {
-		w.parts.Machines.Injector.State(name, holds)
+	switch {
+	case !w.before("State"):
+	case holds == nil:
+		w.parts.Machines.Injector.State(name, nil) // which reports the mistake
+	default:
+		w.parts.Machines.Injector.State(name, func() bool { return w.parts.Programs.Holds(holds) })
 	}
 }
 

@@ -103,6 +103,7 @@
 //
 // A callback of the simulator, such as an invariant, belongs to no process. It fails the run if it uses a
 // socket or looks up a name, because it would reach the real network. Code before the first event may do both.
+// It cannot wait for a mutex of a program either, see [Runtime.Try].
 //
 // [Runtime.Inspect] finds deadlocks, leaks and endless loops.
 //

@@ -115,6 +115,7 @@ type Runtime struct {
 	interrupted    bool                  // by the watchdog
 	stalled        bool                  // see Stalled
 	stallLog       stallLog
+	attempt        attempt
 	races          races
 	records        records
 	places         places
@@ -244,7 +245,7 @@ func (r *Runtime) open() {
 	door.enterSimulator()
 	door.panicked, door.exited, door.calledC = r.panicked, r.exited, r.calledC
 	door.recovered, door.answered = r.recovered, r.answered
-	door.usesMachine = r.refusesCallback
+	door.usesMachine, door.giveUp = r.refusesCallback, r.giveUp
 	r.setObservers()
 	signalHook = currentSignals
 	door.hostname = func() string { return Current().node.Name() }

@@ -94,6 +94,11 @@ type table struct {
 	usesMachine func(what string, stack []uintptr) (refused bool)
 	killStrays  func() (goStatement uintptr) // ends the goroutines that belong to no process, and tells where one was started
 
+	// See sim_try.go. The simulator sets the last, which does not return.
+	beginTry func()
+	endTry   func(hasGivenUp bool)
+	giveUp   func()
+
 	// Also set by the simulator, see sim_recover.go. answered is called only after recovered has returned true.
 	recovered func(goroutine uint64, v any) (isSuspect bool)
 	answered  func(goroutine uint64, status int)
@@ -474,4 +479,4 @@ type who struct {
 	ordinal uint32  // in its process, from 1
 }
 
-const tableVersion uint64 = 0x72ace083ed0d5d5f
+const tableVersion uint64 = 0x96235a2377333ffa

@@ -17,6 +17,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/world/plan"
 	"github.com/hmdsefi/faultline/internal/runner/world/programs"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo"
 )
 
 // Set holds the checks and the properties of a run. Methods that are named after a method of faultline.World
@@ -32,6 +33,7 @@ type Set struct {
 
 	names      map[string]bool
 	checked    bool // some check can fail a run
+	invariants []*invariant
 	finals     []final
 	finalErr   error // of the final check that failed
 	exceptions []run.Exception
@@ -107,6 +109,7 @@ func (s *Set) Any() bool {
 }
 
 type final struct {
+	kind  string // of its failure
 	name  string
 	check func() error
 
@@ -117,14 +120,14 @@ type final struct {
 // before.
 func (s *Set) Final(name string, check func() error) {
 	if s.Reserve("Final", name, check != nil) {
-		s.finals = append(s.finals, final{name: name, check: check})
+		s.finals = append(s.finals, final{kind: failure.KindFinal, name: name, check: check})
 	}
 }
 
 // FinalAtAnyLength is like [Set.Final] for a check that does not rely on the length of the run.
 func (s *Set) FinalAtAnyLength(name string, check func() error) {
 	if s.Reserve("Final", name, check != nil) {
-		s.finals = append(s.finals, final{name: name, check: check, holdsAtAnyLength: true})
+		s.finals = append(s.finals, final{kind: failure.KindFinal, name: name, check: check, holdsAtAnyLength: true})
 	}
 }
 
@@ -138,28 +141,55 @@ func (s *Set) HoldAtAnyLength() bool {
 	return len(s.eventually) == 0 && !slices.ContainsFunc(s.finals, func(f final) bool { return !f.holdsAtAnyLength })
 }
 
-// RunFinals runs the checks after the run; the first that does not hold fails
-// it.
+// RunFinals runs the checks after the run; the first that does not hold fails it. The invariants go first, if they
+// still owe a call.
 func (s *Set) RunFinals() {
-	for _, f := range s.finals {
-		if s.sim.Failure() != nil {
-			return
-		}
-		s.activity.Store(&f.name)
-		text := ""
-		err := s.sim.Guard(f.name, func() error {
-			s.debugger.BeforeCheck(f.name, f.check)
-			err := f.check()
-			if err != nil {
-				text = err.Error() // the user's code too
-			}
-			return err
-		})
-		if err != nil && s.sim.Failure() == nil {
-			s.finalErr = err
-			s.sim.Fail(kernel.Failure{Kind: failure.KindFinal, Check: f.name, Message: text, Violated: violationOf(err)})
+	for _, v := range s.invariants {
+		if len(v.owed) > 0 {
+			s.runFinal(final{kind: kernel.KindInvariant, name: v.name, check: v.atEnd})
 		}
 	}
+	for _, f := range s.finals {
+		s.runFinal(f)
+	}
+}
+
+// runFinal runs a check unless the run has failed. The run goes on while the check needs a mutex of a program.
+func (s *Set) runFinal(f final) {
+	if s.sim.Failure() != nil {
+		return
+	}
+	var err error
+	var text string
+	isDecided := func() bool {
+		text, err = s.callFinal(f)
+		if errors.Is(err, simgo.ErrLocked) {
+			s.activity.Store(nil) // events follow
+			return false
+		}
+		return true
+	}
+	if !isDecided() {
+		s.runOn(s.sim.RunUntil(s.sim.Now()), isDecided)
+	}
+	if err != nil && s.sim.Failure() == nil {
+		s.finalErr = err
+		s.sim.Fail(kernel.Failure{Kind: f.kind, Check: f.name, Message: text, Violated: violationOf(err)})
+	}
+}
+
+// callFinal calls a check once, and returns its error with the text.
+func (s *Set) callFinal(f final) (text string, err error) {
+	s.activity.Store(&f.name)
+	err = s.sim.Guard(f.name, func() error {
+		s.debugger.BeforeCheck(f.name, f.check)
+		err := s.programs.Try(f.check)
+		if err != nil {
+			text = err.Error() // the user's code too
+		}
+		return err
+	})
+	return text, err
 }
 
 // violationOf returns when a history could no longer pass, if the error of its check says so. Otherwise it returns 0.

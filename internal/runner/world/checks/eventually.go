@@ -1,6 +1,7 @@
 package checks
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -8,6 +9,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo"
 )
 
 // eventually is something that must happen in the quiet phase.
@@ -80,9 +82,13 @@ func (s *Set) ArmDeadlines() {
 			if now := s.sim.Now(); now < kernel.Time(s.phases.Quiet) {
 				return kernel.HoldsUntil(s.phases.Quiet)
 			}
-			if e.last = e.check(); e.last == nil {
+			err := s.programs.Try(e.check)
+			if err == nil {
 				e.done = true
 				return kernel.HoldsUntil(kernel.MaxTime)
+			}
+			if e.last == nil || !errors.Is(err, simgo.ErrLocked) { // an error of its own says more
+				e.last = err
 			}
 			return nil
 		})
@@ -112,14 +118,19 @@ func (s *Set) RunOvertime(o *run.Overtime) {
 	}
 	e := s.eventually[i]
 	deadline := kernel.Time(s.begins(e) + e.within)
-	result := s.sim.RunUntil(deadline)
-	end, mostEvents := deadline.Add(longestOvertime), overtimeFactor*result.Events+overtimeEvents
-	for !e.done && result.Reason == kernel.StopTime && result.Time < end && result.Events < mostEvents {
+	result := s.runOn(s.sim.RunUntil(deadline), func() bool { return e.done })
+	o.Passed, o.Until = e.done, result.Time
+}
+
+// runOn continues a run that has stopped with a result, until something is done or the overtime is up.
+func (s *Set) runOn(result kernel.Result, isDone func() bool) kernel.Result {
+	end, mostEvents := result.Time.Add(longestOvertime), overtimeFactor*result.Events+overtimeEvents
+	for result.Reason == kernel.StopTime && !isDone() && result.Time < end && result.Events < mostEvents {
 		next, more := s.sim.Next()
 		if !more {
 			next = end
 		}
 		result = s.sim.RunUntil(min(next, end))
 	}
-	o.Passed, o.Until = e.done, result.Time
+	return result
 }

@@ -2,6 +2,7 @@ package checks
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"sort"
@@ -10,7 +11,9 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/world/machines"
 	"github.com/hmdsefi/faultline/internal/runner/world/plan"
+	"github.com/hmdsefi/faultline/internal/runner/world/programs"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo"
 	"github.com/hmdsefi/faultline/simnet"
 )
 
@@ -94,7 +97,7 @@ func (p *progress) gather(first, client int, suffices func([]*kernel.Node) bool,
 }
 
 func (s *Set) addProgress(p *progress) {
-	p.machines, p.phases = s.machines, s.phases
+	p.machines, p.programs, p.phases = s.machines, s.programs, s.phases
 	isOn := func() bool { return !s.clients.LeftOut() && !s.phases.StartingUp }
 	s.sim.Observe(func(n *kernel.Node) {
 		if isOn() {
@@ -112,12 +115,15 @@ func (s *Set) addProgress(p *progress) {
 // progress is a check of World.Progress.
 type progress struct {
 	machines *machines.Set
+	programs *programs.Set
 	phases   *plan.Phases
 	name     string
 	within   time.Duration
 	check    func(calmSince, periodBegan kernel.Time) error
 	asked    kernel.Time // the last time
 	isOwn    bool        // it is from OwnProgress, so it is asked whatever is disturbed
+
+	lockedSince kernel.Time // when the check has first met a mutex of a program, in the latest period in which it has
 
 	peers   []*peer  // servers, then clients
 	servers int      // how many of them are servers
@@ -193,8 +199,17 @@ func (p *progress) askIfDue() kernel.Time {
 	case now < since.Add(p.within):
 		return since.Add(p.within)
 	}
+	err := p.programs.Try(func() error { return p.check(p.enough.since, since) })
+	if errors.Is(err, simgo.ErrLocked) { // it may wait for the mutex as long as for the progress
+		if p.lockedSince <= since {
+			p.lockedSince = now
+		}
+		if now < p.lockedSince.Add(p.within) {
+			return now
+		}
+	}
 	p.asked = now
-	if err := p.check(p.enough.since, since); err != nil {
+	if err != nil {
 		p.machines.Sim.Fail(kernel.Failure{Kind: failure.KindLiveness, Check: p.name, Message: err.Error()})
 	}
 	return now.Add(p.within)

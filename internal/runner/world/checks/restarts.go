@@ -1,6 +1,7 @@
 package checks
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 
@@ -8,6 +9,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/world/machines"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simdisk"
+	"github.com/hmdsefi/faultline/simgo"
 	"github.com/hmdsefi/faultline/simnet"
 )
 
@@ -27,11 +29,17 @@ func (s *Set) Restarts(name string, restart func(*machines.Machine, *simdisk.Vol
 		}
 	})
 	s.sim.Invariant(name, func(k *kernel.Node) error {
-		if n := s.machines.Of(k); n != nil && r.isDue(n) {
-			s.restarts[index].Calls++
-			return r.check(n)
+		n := s.machines.Of(k)
+		if n == nil || !r.isDue(n) {
+			return nil
 		}
-		return nil
+		err := s.programs.Try(func() error { return r.check(n) })
+		if errors.Is(err, simgo.ErrLocked) {
+			r.of(k).sent = true // so its next event is another moment
+			return nil
+		}
+		s.restarts[index].Calls++
+		return err
 	}, nodes...)
 }
 

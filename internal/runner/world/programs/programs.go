@@ -69,6 +69,24 @@ func New(m *machines.Set, rt *simgo.Runtime, cfg Config) *Set {
 // Any reports whether the run has ordinary Go programs.
 func (p *Set) Any() bool { return p.Files != nil }
 
+// Try calls a callback of the test, and returns its error. It returns [simgo.ErrLocked] if the callback needs a mutex that
+// a program holds now.
+func (p *Set) Try(callback func() error) error {
+	if !p.Any() {
+		return callback()
+	}
+	return p.Runtime.Try(callback)
+}
+
+// Holds is [Set.Try] for a predicate, which does not hold while it needs such a mutex.
+func (p *Set) Holds(predicate func() bool) (holds bool) {
+	err := p.Try(func() error {
+		holds = predicate()
+		return nil
+	})
+	return holds && err == nil
+}
+
 // errNoRuntime is a setup error that Run never shows: it continues in another binary.
 var errNoRuntime = errors.New("faultline: this binary cannot run ordinary Go programs; call faultline.ContinueSimulated at the start of the test")
 

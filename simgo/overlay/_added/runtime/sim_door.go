@@ -52,6 +52,8 @@ var simgoDoor = &simTable{
 	enterSimulator: simEnterSimulator,
 	leaveSimulator: simLeaveSimulator,
 	killStrays:     simKillStrays,
+	beginTry:       simBeginTry,
+	endTry:         simEndTry,
 
 	goroutines: simGoroutines,
 	step:       func() uint64 { return atomic.Load64(&simSteps.current) },

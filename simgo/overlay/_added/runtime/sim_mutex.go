@@ -82,6 +82,9 @@ func (l *simMutexes) find(mutex unsafe.Pointer, how uint8) *simMutex {
 func simBeforeLock(mutex unsafe.Pointer, pc uintptr, how uint8) (outside int32) {
 	gp := getg()
 	if gp.sim.process == 0 || !simOn(gp.bubble) {
+		if gp == simTried.g {
+			simTriedLocks(mutex, how)
+		}
 		return simOutside()
 	}
 	place, pc := simPlaceAt(pc)
@@ -113,6 +116,9 @@ func simBeforeLock(mutex unsafe.Pointer, pc uintptr, how uint8) (outside int32) 
 func simHoldsLock(mutex unsafe.Pointer, pc uintptr, how uint8) {
 	gp := getg()
 	if gp.sim.process == 0 || !simOn(gp.bubble) {
+		if gp == simTried.g {
+			simTried.mutexes.add(simMutex{mutex: mutex, how: how})
+		}
 		return
 	}
 	_, pc = simPlaceAt(pc)
@@ -127,6 +133,9 @@ func simHoldsLock(mutex unsafe.Pointer, pc uintptr, how uint8) {
 func simBeforeUnlock(mutex unsafe.Pointer, pc uintptr, how uint8) (outside, again bool) {
 	gp := getg()
 	if gp.sim.process == 0 || !simOn(gp.bubble) {
+		if gp == simTried.g {
+			simTriedUnlocks(mutex, how)
+		}
 		return !simOn(gp.bubble), false
 	}
 	place, at := simPlaceAt(pc)
@@ -219,6 +228,10 @@ func simSetWriting(mutex unsafe.Pointer, writes bool) {
 	}
 	gp := getg()
 	if gp.sim.process == 0 || !simOn(gp.bubble) {
+		if gp == simTried.g {
+			simTriedUnlocks(mutex, from)
+			simTried.mutexes.add(simMutex{mutex: mutex, how: to})
+		}
 		return
 	}
 	simAccesses(mutex, simIsReaders, simModeWrite)

@@ -95,6 +95,11 @@ type simTable struct {
 	usesMachine func(what string, stack []uintptr) (refused bool)
 	killStrays  func() (goStatement uintptr) // ends the goroutines that belong to no process, and tells where one was started
 
+	// See sim_try.go. The simulator sets the last, which does not return.
+	beginTry func()
+	endTry   func(hasGivenUp bool)
+	giveUp   func()
+
 	// Also set by the simulator, see sim_recover.go. answered is called only after recovered has returned true.
 	recovered func(goroutine uint64, v any) (isSuspect bool)
 	answered  func(goroutine uint64, status int)

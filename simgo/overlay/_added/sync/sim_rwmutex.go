@@ -27,6 +27,9 @@ func runtime_simHoldsLock(rw *RWMutex, pc uintptr, how uint8)
 //go:linkname runtime_simSetWriting runtime.simSetWriting
 func runtime_simSetWriting(rw *RWMutex, writes bool)
 
+//go:linkname runtime_simMayGiveUp runtime.simMayGiveUp
+func runtime_simMayGiveUp(rw *RWMutex)
+
 //go:linkname runtime_simAwaits runtime.simAwaits
 func runtime_simAwaits(state int32) bool
 
@@ -100,8 +103,11 @@ func (rw *RWMutex) simAbandonWriter(state int) {
 // simAwaitsWriter waits for a moment of real time if a simulated goroutine finds a writer that is
 // outside of the simulation. It reports whether it has.
 func (rw *RWMutex) simAwaitsWriter() bool {
-	return runtime_simAwaits(atomic.LoadInt32((*int32)(unsafe.Pointer(&rw.w))))
+	return runtime_simAwaits(rw.simWriterState())
 }
+
+// simWriterState returns the state of the Mutex that writers lock. It is 0 if none has it or waits for it.
+func (rw *RWMutex) simWriterState() int32 { return atomic.LoadInt32((*int32)(unsafe.Pointer(&rw.w))) }
 
 // simAddReader counts a reader. The result is negative if it has to wait for a writer.
 func (rw *RWMutex) simAddReader() int32 {
@@ -191,7 +197,12 @@ func (rw *RWMutex) simKeepOut() {
 
 // simLock is Lock for a goroutine outside of a simulation that runs. It reports false for others. A
 // writer that waits would keep simulated readers out.
+//
+// A callback of the simulator gives up here if it has to, because Lock has changed nothing yet.
 func (rw *RWMutex) simLock() bool {
+	if rw.readerCount.Load() != 0 || rw.simWriterState() != 0 {
+		runtime_simMayGiveUp(rw)
+	}
 	for runtime_simPolls() {
 		if rw.TryLock() {
 			return true
