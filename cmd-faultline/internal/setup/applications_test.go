@@ -337,6 +337,7 @@ func TestMiniflux(t *testing.T) {
 	passes(t, dir)
 	edit(t, dir, `(?s)(w\.Command\(.*?)\.\s+Ready\(`, "ready($1, ", `lastAnswered = sent`, "$0; answered++", `"testing"`, `"syscall"; $0`,
 		`Options{Duration`, "Options{Seeds: 30, Duration", `(?s)w\.Eventually\(.*?\n\t}\)`, "_, _ = lastAnswered, lastProblem", `\z`, contents(t, "testdata")["miniflux.txt"])
+	t.Setenv("FAULTLINE_SITES", "off") // a run at a call site ends soon after its fault, so it has few requests either way
 	t.Log(regexp.MustCompile(`throughput: .*`).FindString(setuptest.MustRun(t, dir, "go", "test", "-C", "simtest", "-v", "-timeout=30m", "-run=TestThroughput")))
 }
 
