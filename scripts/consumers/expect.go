@@ -24,7 +24,7 @@ var brings = map[string][]string{
 	"artifact":   {"artifact", "human", "fault", "simnet", "simdisk", "kernel", "history", "strictjson", gograph},
 	"timeline":   {"timeline", "human", "artifact", "fault", "simnet", "simdisk", "kernel", "history", "strictjson", gograph},
 	"shrink":     {"shrink"},
-	"simgo":      {"simgo", "human", "internal", "simnet", "simdisk", "kernel", gograph},
+	"simgo":      {"simgo", "human", "internal", "simnet", "simdisk", "kernel", "strictjson", gograph},
 	"faultline":  withFaultline(),
 	"harness-etcdraft": withFaultline("harness-etcdraft",
 		"go.etcd.io/raft/v3", "google.golang.org/protobuf",
