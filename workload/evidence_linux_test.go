@@ -194,6 +194,7 @@ func lineWith(t *testing.T, comment string) string {
 }
 
 func TestFailureNamesItsCause(t *testing.T) {
+	skipIfShort(t)
 	faultline.ContinueSimulated(t)
 	const absence = "no disk|had not|no longer|has it"
 	for _, c := range []struct {

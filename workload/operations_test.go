@@ -67,6 +67,7 @@ func (c fleetTest) run(t *testing.T, seeds int, add func(*faultline.World, bluep
 }
 
 func TestOperations(t *testing.T) {
+	skipIfShort(t)
 	for _, c := range slices.Concat(operationTests, []fleetTest{
 		{"members of a fixed number", blueprint{spares: 1, keepsSize: true}, workload.Options{Level: workload.StaleReads}, ""},
 		{"members and a coordinator", blueprint{spares: 1, needsCoordinator: true}, workload.Options{}, ""},
@@ -88,6 +89,7 @@ func TestOperatorKeepsASpareWaiting(t *testing.T) {
 }
 
 func TestProgressOfUnequalServers(t *testing.T) {
+	skipIfShort(t)
 	for _, c := range []fleetTest{
 		{"shards", blueprint{servers: 5, copies: 3}, workload.Options{}, ""},
 		{"one shard has no failover", blueprint{servers: 5, copies: 3, fixedLeader: true}, workload.Options{}, progresses},

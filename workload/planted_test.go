@@ -35,6 +35,7 @@ var (
 )
 
 func TestCorrectSystemsPass(t *testing.T) {
+	skipIfShort(t)
 	seeds := 20 // the fewest that get a search of failovers
 	if os.Getenv("THOROUGH") != "" {
 		seeds = 200
@@ -60,6 +61,7 @@ func TestCorrectSystemsPass(t *testing.T) {
 }
 
 func TestPlantedBugsAreFound(t *testing.T) {
+	skipIfShort(t)
 	type planted struct {
 		system
 		check, says string
@@ -104,5 +106,13 @@ func TestPlantedBugsAreFound(t *testing.T) {
 				t.Errorf("the failure is %v, %v; want it to say %q", out.Failure, err, c.says)
 			}
 		})
+	}
+}
+
+// skipIfShort leaves out a test of many runs, which takes minutes with the race detector.
+func skipIfShort(t *testing.T) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("makes many runs")
 	}
 }

@@ -288,6 +288,7 @@ func (s *starServer) serve(c command, isFirstRun bool) (r reply) {
 // TestEachViolationFails takes correct runs for each workload, each level and each kind of follower. The same run with one
 // violation must fail.
 func TestEachViolationFails(t *testing.T) {
+	skipIfShort(t)
 	seeds := uint64(1)
 	if os.Getenv("THOROUGH") != "" {
 		seeds = 30

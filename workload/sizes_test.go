@@ -23,6 +23,7 @@ func writtenBy(c *command) *string {
 }
 
 func TestLargeValues(t *testing.T) {
+	skipIfShort(t)
 	const limit = 70_000
 	limited := func(serve func(f *front, c command) reply) func(*front, command) reply {
 		return func(f *front, c command) reply {
