@@ -1,6 +1,6 @@
 module github.com/hmdsefi/faultline/detvet
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/golangci/plugin-module-register v0.1.2

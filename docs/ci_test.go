@@ -292,9 +292,9 @@ func TestSales(t *testing.T) {
 // checkout writes the user's repository.
 func (r *runner) checkout() {
 	for name, text := range map[string]string{
-		"go.mod":         "module example.com/shop\n\ngo 1.26.0\n",
+		"go.mod":         "module example.com/shop\n\ngo 1.27.0\n",
 		"shop_test.go":   fmt.Sprintf(racyTest, r.buggy),
-		"simtest/go.mod": "module example.com/shop/simtest\n\ngo 1.26.0\n",
+		"simtest/go.mod": "module example.com/shop/simtest\n\ngo 1.27.0\n",
 		"simtest/faultline_test.go": fmt.Sprintf(`package simtest
 
 import (

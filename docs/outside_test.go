@@ -91,7 +91,7 @@ rm -rf ../faultline` + check
 	}
 	dir := filepath.Join(usersDir(t), "cards") // as in the tutorial
 	err := os.CopyFS(dir, fstest.MapFS{
-		"go.mod": {Data: []byte("module example.com/shop\n\ngo 1.26.0\n")},
+		"go.mod": {Data: []byte("module example.com/shop\n\ngo 1.27.0\n")},
 		"cmd/api/main.go": {Data: []byte(`package main
 
 import "net/http"

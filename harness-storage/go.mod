@@ -1,6 +1,6 @@
 module github.com/hmdsefi/faultline/harness-storage
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/cockroachdb/pebble/v2 v2.1.7

@@ -1,5 +1,5 @@
 module github.com/hmdsefi/faultline/simdisk
 
-go 1.26.0
+go 1.27.0
 
 require github.com/hmdsefi/faultline/kernel v0.1.0

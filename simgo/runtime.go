@@ -135,7 +135,6 @@ type Runtime struct {
 	recoveries     []Warning // of panics
 	memoryUse      memoryUse
 	firedTimers    map[timerSetter]int // nil without CountTimers
-	newTimers      bool                // see UsedNewTimers
 	naps           uint64              // of busy goroutines
 	alive          int                 // goroutines of programs
 	cCallers       map[uintptr]bool    // Go functions that have called C code
@@ -265,7 +264,6 @@ func (r *Runtime) close() {
 	}
 	r.live = nil
 	r.handlers.end()
-	r.newTimers = door.newTimers()
 	r.keepAlternatives()
 	r.endStrays()
 	running, silentTest = nil, false
@@ -309,11 +307,6 @@ func (r *Runtime) MemoryUse() (collected, finalizer, statistics string) {
 	}
 	return place(m.collected), place(m.finalizer), place(m.statistics)
 }
-
-// UsedNewTimers reports whether a program has done something that had another result with the timers before Go 1.23:
-// it has stopped or reset a timer whose value nobody had received, or has asked for the length or the capacity of
-// a timer's channel. Call it after [Runtime.Run].
-func (r *Runtime) UsedNewTimers() bool { return r.newTimers }
 
 // NumGoroutine returns how many goroutines all programs had after the last event.
 func (r *Runtime) NumGoroutine() int { return r.alive }

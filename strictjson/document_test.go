@@ -59,7 +59,7 @@ func TestDecodeRefuses(t *testing.T) {
 		`{"name": "a", "count": 1, "list": [{"at": "x"}]}`: `f:7: field list[0].at: time: invalid duration "x"`,
 		`{"name": "a", "count": 1, "maybe": {}}`:           "f:7: field maybe.at: it is missing; add it",
 		`{"name": "a", "count": 1} {}`:                     "f:7: there is more text after the end; remove it",
-		`{"name": "a", "count": 1,}`:                       "f:7: invalid character '", // Go 1.26 names the brace, and Go 1.27 the comma
+		`{"name": "a", "count": 1,}`:                       "f:7: invalid character ','",
 	} {
 		var v outer
 		err := Document{File: "f", Line: 7, Data: []byte(text)}.Decode(&v)

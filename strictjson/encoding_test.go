@@ -68,7 +68,7 @@ func TestDeep(t *testing.T) {
 	runtime.ReadMemStats(&before)
 	err := nested(400_000).Decode(&outer{})
 	runtime.ReadMemStats(&after)
-	tooDeep := regexp.MustCompile("more than 10000 deep|exceeded max depth") // the decoder of Go 1.27 notices it first
+	tooDeep := regexp.MustCompile("more than 10000 deep|exceeded max depth") // the decoder may notice it first
 	if err == nil || !tooDeep.MatchString(err.Error()) || len(err.Error()) > maxPath+120 {
 		t.Errorf("got %v", err)
 	}

@@ -46,7 +46,7 @@ func (w *walker) token() (json.Token, error) {
 	if err == nil {
 		return tok, nil
 	}
-	// After a call of More, Go 1.27 reports the end of the text as a syntax error.
+	// After a call of More, the decoder reports the end of the text as a syntax error.
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || err.Error() == "unexpected end of JSON input" {
 		return nil, w.errorf(int64(len(w.Data)), w.shownPath(), "the text ends too early; the file was truncated, get it again in whole")
 	}

@@ -1,6 +1,6 @@
 module github.com/hmdsefi/faultline/workload
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/hmdsefi/faultline/check v0.1.0

@@ -23,7 +23,7 @@ jobs:
           fetch-depth: 0 # the lanes lint and pairs compare with an earlier commit
       - uses: actions/setup-go@v7
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           cache-dependency-path: "**/go.sum"
       - run: .ci/run
 
@@ -44,7 +44,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-go@v7
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           cache-dependency-path: "**/go.sum"
       - run: scripts/test
       - run: GOWORK=off go run -C scripts ./golden -check
@@ -64,6 +64,6 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-go@v7
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           cache-dependency-path: "**/go.sum"
       - run: go test ./docs/examples/accounts ./docs/examples/shop

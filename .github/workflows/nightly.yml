@@ -33,7 +33,7 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-go@v7
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           cache-dependency-path: "**/go.sum"
       - run: .ci/run -full ${{ matrix.lane }}
 
@@ -49,7 +49,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-go@v7
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           cache-dependency-path: "**/go.sum"
       - run: brew install colima docker && colima start --cpu 3 --memory 6
       - run: TMPDIR=$RUNNER_TEMP go test -timeout=40m ./docs/examples/accounts ./docs/examples/shop # Colima shares the home directory only

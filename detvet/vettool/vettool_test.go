@@ -36,7 +36,7 @@ func module(t *testing.T, code string) (file string) {
 	t.Chdir(t.TempDir())
 	t.Setenv("GOWORK", "off")
 	t.Setenv("GOFLAGS", "")
-	for name, text := range map[string]string{"go.mod": "module example.org/p\n\ngo 1.26\n", "p.go": code} {
+	for name, text := range map[string]string{"go.mod": "module example.org/p\n\ngo 1.27\n", "p.go": code} {
 		if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}

@@ -59,7 +59,6 @@ type Suite struct {
 	SimulatedOnly bool   // no test runs on the real machine
 	Since         string // a failure that also occurs at this revision does not fail a test; may be empty
 	Earlier       bool   // the binary is of that revision, and looks only for the failure in WantedFile
-	OldTimers     bool   // go test gives the module the timers from before Go 1.23
 	Quiet         bool   // nobody watches the progress
 
 	With   []local.Server // that each test gets

@@ -107,7 +107,7 @@ func (r *Reader) takeMessage(before, message string) {
 	r.Take(Line{Kind: Message, Message: protocol.Message{Kind: protocol.MessageKind(kind), Body: body}})
 }
 
-// The control characters of -test.v=test2json. All but the marker are new in Go 1.27.
+// The control characters of -test.v=test2json.
 const (
 	marker     = '\x16' // begins a report of package testing
 	errorBegin = '\x0f'

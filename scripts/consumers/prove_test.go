@@ -39,7 +39,7 @@ func TestProve(t *testing.T) {
 		{name: "program", module: "cmd-faultline"},
 		{
 			name: "unpromised module", module: "simdisk",
-			plant: "-- simdisk/go.mod --\nmodule github.com/hmdsefi/faultline/simdisk\n\ngo 1.26.0\n\n" +
+			plant: "-- simdisk/go.mod --\nmodule github.com/hmdsefi/faultline/simdisk\n\ngo 1.27.0\n\n" +
 				"require (\n\tgithub.com/hmdsefi/faultline/cmd-faultline v0.1.0\n\tgithub.com/hmdsefi/faultline/kernel v0.1.0\n)\n" +
 				"-- simdisk/more.go --\npackage simdisk\n\nimport _ \"github.com/hmdsefi/faultline/cmd-faultline/lib\"\n" +
 				"-- cmd-faultline/lib/lib.go --\npackage lib\n",
@@ -48,12 +48,12 @@ func TestProve(t *testing.T) {
 		{
 			name: "missing module", module: "simdisk",
 			plant: "-- simdisk/doc.go --\npackage simdisk\n\nconst Two = 2\n" +
-				"-- simdisk/go.mod --\nmodule github.com/hmdsefi/faultline/simdisk\n\ngo 1.26.0\n",
+				"-- simdisk/go.mod --\nmodule github.com/hmdsefi/faultline/simdisk\n\ngo 1.27.0\n",
 			want: "does not bring kernel, which is promised",
 		},
 		{
 			name: "replace", module: "cmd-faultline",
-			plant: "-- cmd-faultline/go.mod --\nmodule github.com/hmdsefi/faultline/cmd-faultline\n\ngo 1.26.0\n\nreplace example.com/x v1.0.0 => ../x\n",
+			plant: "-- cmd-faultline/go.mod --\nmodule github.com/hmdsefi/faultline/cmd-faultline\n\ngo 1.27.0\n\nreplace example.com/x v1.0.0 => ../x\n",
 			want:  "replace",
 		},
 		{

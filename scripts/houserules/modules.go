@@ -12,7 +12,7 @@ import (
 	"github.com/hmdsefi/faultline/scripts/internal/workspace"
 )
 
-const goVersion = "1.26.0"
+const goVersion = "1.27.0"
 
 // outside is the module that go.work leaves out, so that its dependencies reach nobody.
 const outside = "scripts"

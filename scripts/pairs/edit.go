@@ -14,7 +14,7 @@ import (
 func (b *bench) prepareEdits(j job) error {
 	dir := filepath.Join(b.dir, j.name)
 	// Under this path the copy can import the internal packages of the examples.
-	const goMod = "module github.com/hmdsefi/faultline/docs/examples/edited\n\ngo 1.26.0\n"
+	const goMod = "module github.com/hmdsefi/faultline/docs/examples/edited\n\ngo 1.27.0\n"
 	err := errors.Join(
 		os.CopyFS(dir, os.DirFS(filepath.Join(b.w.Root, j.pkg))),
 		os.WriteFile(filepath.Join(dir, "go.mod"), []byte(goMod), 0o600),

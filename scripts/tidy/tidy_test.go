@@ -17,7 +17,7 @@ func TestTidy(t *testing.T) {
 -- simdisk/go.mod --
 module github.com/hmdsefi/faultline/simdisk
 
-go 1.26.0
+go 1.27.0
 -- kernel/go.sum --
 github.com/hmdsefi/faultline/simdisk v0.1.0 h1:AAAA
 `)

@@ -1,6 +1,6 @@
 module github.com/hmdsefi/faultline/services/postgres
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/hmdsefi/faultline/fault v0.1.0

@@ -22,7 +22,7 @@ import (
 // The lines of context and those that are removed are the anchor, which must be in the
 // file exactly once. With "every" behind the name of the file, one removed line and one
 // added line are pieces of text, and the first is replaced wherever it stands.
-// With "since go1.27" or "before go1.28" there, the edit is only for those releases.
+// With "since go1.28" or "before go1.28" there, the edit is only for those releases.
 type edit struct {
 	file          string // below GOROOT/src
 	old, new      string

@@ -93,8 +93,8 @@ func TestBuildCacheKnowsTheToolchain(t *testing.T) {
 
 func TestWriteErrors(t *testing.T) {
 	noVersion := t.TempDir()
-	old := toolchain(t, "go1.25.3", nil)
-	changed := toolchain(t, "go1.26.99", map[string]string{"runtime/debug.go": "package runtime\n"})
+	old := toolchain(t, "go1.26.8", nil)
+	changed := toolchain(t, "go1.27.99", map[string]string{"runtime/debug.go": "package runtime\n"})
 	occupied := filepath.Join(t.TempDir(), "file")
 	if err := os.WriteFile(occupied, nil, 0o644); err != nil {
 		t.Fatal(err)
@@ -104,8 +104,8 @@ func TestWriteErrors(t *testing.T) {
 		want              []string
 	}{
 		{"no toolchain", noVersion, t.TempDir(), []string{noVersion, "VERSION", "go env GOROOT"}},
-		{"unsupported version", old, t.TempDir(), []string{`"go1.25.3" is not supported`, "go1.26", "GOTOOLCHAIN", "scheduler.patch:", "linker.patch:"}},
-		{"changed file", changed, t.TempDir(), []string{"go1.26.99", "process.patch:", "runtime/debug.go", "0 times, not once", "func NumCPU() int {"}},
+		{"unsupported version", old, t.TempDir(), []string{`"go1.26.8" is not supported`, "go1.27", "GOTOOLCHAIN", "scheduler.patch:", "linker.patch:"}},
+		{"changed file", changed, t.TempDir(), []string{"go1.27.99", "process.patch:", "runtime/debug.go", "0 times, not once", "func NumCPU() int {"}},
 		{"directory cannot be written", goroot(t), filepath.Join(occupied, "overlay"), []string{occupied, "choose a directory"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 
 // tested are the Go releases that the patches were tested with last, one for each supported minor
 // release. The newest stable release comes first. The lane next_go of .ci/run reads this line.
-var tested = []string{"go1.27.5", "go1.26.8", "go1.28rc1"}
+var tested = []string{"go1.27.5", "go1.28rc1"}
 
 // testedLike returns the tested release with the same minor version, if there is one.
 func testedLike(version string) (release string, ok bool) {
@@ -45,7 +45,7 @@ func (e *UnfitError) Fitting() string {
 }
 
 // minorOf returns the part of a version that releases with the same features share, such as
-// go1.26.
+// go1.27.
 func minorOf(version string) string {
 	major, rest, _ := strings.Cut(version, ".")
 	end := strings.IndexFunc(rest, func(r rune) bool { return r < '0' || r > '9' })
@@ -55,7 +55,7 @@ func minorOf(version string) string {
 	return major + "." + rest[:end]
 }
 
-// releaseOf returns the version of an installed toolchain, such as go1.26.8.
+// releaseOf returns the version of an installed toolchain, such as go1.27.5.
 func releaseOf(goroot string) (string, error) {
 	text, err := os.ReadFile(filepath.Join(goroot, "VERSION"))
 	if errors.Is(err, fs.ErrNotExist) {

@@ -33,7 +33,7 @@ type module struct {
 // sources are those of a module. Its test passes only in a binary with the simulated
 // runtime whose static data has names.
 var sources = map[string]string{
-	"go.mod": "module example.com/store\n\ngo 1.26.0\n",
+	"go.mod": "module example.com/store\n\ngo 1.27.0\n",
 	"store.go": `package store
 
 var kinds = []*struct{ name string }{{"a"}, {"b"}}
@@ -277,8 +277,8 @@ func TestFlagsThatAreNotRecorded(t *testing.T) {
 
 func TestWorkspace(t *testing.T) {
 	m := newModule(t, map[string]string{
-		"go.work":       "go 1.26.0\n\nuse .\nuse ./other\n",
-		"other/go.mod":  "module example.com/other\n\ngo 1.26.0\n",
+		"go.work":       "go 1.27.0\n\nuse .\nuse ./other\n",
+		"other/go.mod":  "module example.com/other\n\ngo 1.27.0\n",
 		"other/name.go": "package other\n\nconst Name = \"from the workspace\"\n",
 		"setting_test.go": `package store_test
 
@@ -316,8 +316,7 @@ func TestCoverage(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// Go 1.26 counts the braces as part of a block, and Go 1.27 does not.
-	for _, line := range []string{`store.go:(6.10,8.3|7.3,8.1) 1 1`, `store.go:9.2,9.19 1 0`} {
+	for _, line := range []string{`store.go:7.3,8.1 1 1`, `store.go:9.2,9.19 1 0`} {
 		if !regexp.MustCompile(line).Match(text) {
 			t.Errorf("the profile does not contain %q:\n%s", line, text)
 		}

@@ -14,7 +14,7 @@ import (
 func moduleWithCopy(t *testing.T, source string) *builder {
 	t.Helper()
 	const kernel = repository + "kernel"
-	const goMod = "module example.com/simtest\ngo 1.26.0\n" +
+	const goMod = "module example.com/simtest\ngo 1.27.0\n" +
 		"require " + kernel + " v0.1.0\nreplace " + kernel + " => ../third_party/faultline/kernel\n"
 	dir := t.TempDir()
 	err := os.CopyFS(dir, fstest.MapFS{

@@ -5,7 +5,7 @@ import "testing"
 // C code that calls Go on a thread of its own ends the test with what to do.
 func TestForeignThread(t *testing.T) {
 	m := newModule(t, map[string]string{
-		"go.mod": "module example.com/store\n\ngo 1.26.0\n\nrequire github.com/hmdsefi/faultline/kernel v0.1.0\n",
+		"go.mod": "module example.com/store\n\ngo 1.27.0\n\nrequire github.com/hmdsefi/faultline/kernel v0.1.0\n",
 		"thread/thread.go": `package thread
 
 /*

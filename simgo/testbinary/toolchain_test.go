@@ -80,7 +80,7 @@ func TestAddedCodeThatDoesNotCompileIsUnfit(t *testing.T) {
 		"# cmd/link/internal/ld\n./guard.go:9:1: undefined: ldflag":                           true,
 		"# example.com/store\n./store.go:3:1: undefined: x":                                   false,
 	} {
-		b := &builder{version: "go1.26.99", fixed: true}
+		b := &builder{version: "go1.27.99", fixed: true}
 		err := b.withFittingToolchain(func() error { return errors.New(text) })
 		if _, unfit := errors.AsType[*overlay.UnfitError](err); unfit != want {
 			t.Errorf("%q gives %v", text, err)

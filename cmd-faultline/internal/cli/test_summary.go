@@ -24,10 +24,6 @@ func writeTestSummary(w io.Writer, request *existing.Request, result *existing.R
 	writeSetAside(w, result.Outcomes, request.Verbose)
 	writeTouched(w, result.Outcomes, request.Verbose)
 	writeServers(w, request, result)
-	if result.OldTimers && len(result.Outcomes) > 0 {
-		writeLine(w, "faultline: this module asks for the timers from before Go 1.23, and the simulation has the newer timers; "+
-			"a test that meets the difference is only partly simulated")
-	}
 	writeOld(w, result.Outcomes, request.Since)
 	writeAccepted(w, result.Outcomes)
 	writeStale(w, result.Stale, request.Accept)

@@ -93,7 +93,7 @@ func TestAcceptedLastingFaultHidesNoOtherPlace(t *testing.T) {
 	t.Setenv("FAULTLINE_ARTIFACTS", "off")
 	t.Setenv("FAULTLINE_SITES", "off")
 	dir := t.TempDir()
-	writeFiles(t, dir, map[string]string{"go.mod": "module example.com/outbox\n\ngo 1.26.0\n", "outbox_test.go": outboxTest})
+	writeFiles(t, dir, map[string]string{"go.mod": "module example.com/outbox\n\ngo 1.27.0\n", "outbox_test.go": outboxTest})
 	const tests = 5
 	_, out := run(t, dir, "--accept")
 	entries, _ := os.ReadFile(filepath.Join(dir, accepted.FileName))

@@ -62,7 +62,7 @@ func TestAcceptedFailureOfRunHidesNoOtherCause(t *testing.T) {
 	t.Setenv("FAULTLINE_ARTIFACTS", "off")
 	t.Setenv("FAULTLINE_PARALLEL", "2")
 	dir := t.TempDir()
-	writeFiles(t, dir, map[string]string{"go.mod": "module example.com/ledger\n\ngo 1.26.0\n", "ledger_test.go": ledgerTest})
+	writeFiles(t, dir, map[string]string{"go.mod": "module example.com/ledger\n\ngo 1.27.0\n", "ledger_test.go": ledgerTest})
 	t.Setenv("DEBIT", "1")
 	result, out := run(t, dir, "--accept")
 	entries, _ := os.ReadFile(filepath.Join(dir, accepted.FileName))
@@ -92,7 +92,7 @@ func TestAcceptedRandomFaultHidesNoOtherPlace(t *testing.T) {
 	t.Setenv("FAULTLINE_SITES", "off")
 	dir := t.TempDir()
 	const heartbeat = `func beat() { os.WriteFile("alive", nil, 0o600); time.Sleep(time.Second) }`
-	writeFiles(t, dir, map[string]string{"go.mod": "module example.com/ledger\n\ngo 1.26.0\n", "ledger_test.go": ledgerTest + heartbeat})
+	writeFiles(t, dir, map[string]string{"go.mod": "module example.com/ledger\n\ngo 1.27.0\n", "ledger_test.go": ledgerTest + heartbeat})
 	edit(t, filepath.Join(dir, "ledger_test.go"), `("(")`, `("("); beat()`, `("[")`, `("["); beat()`)
 	t.Setenv("DEBIT", "1")
 	_, accepting := run(t, dir, "--accept")
@@ -117,7 +117,7 @@ func TestAcceptedFailureOfACommand(t *testing.T) {
 	}
 	dir := t.TempDir()
 	writeFiles(t, dir, map[string]string{
-		"go.mod": "module example.com/app\n\ngo 1.26.0\n" + string(modules),
+		"go.mod": "module example.com/app\n\ngo 1.27.0\n" + string(modules),
 		"main.go": `package main
 
 import ("os"; "time")
@@ -186,7 +186,7 @@ func TestAcceptedFailureOfTest(t *testing.T) {
 	needs(t, "END_TO_END")
 	t.Setenv("FAULTLINE_ARTIFACTS", "off")
 	dir := t.TempDir()
-	writeFiles(t, dir, map[string]string{"go.mod": "module example.com/counter\n\ngo 1.26.0\n", "counter_test.go": counterTest})
+	writeFiles(t, dir, map[string]string{"go.mod": "module example.com/counter\n\ngo 1.27.0\n", "counter_test.go": counterTest})
 	t.Setenv("HITS", "1")
 	result, out := run(t, dir, "--accept")
 	entries, _ := os.ReadFile(filepath.Join(dir, accepted.FileName))

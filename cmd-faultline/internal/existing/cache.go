@@ -84,8 +84,8 @@ func openCache(ctx context.Context, r *Request, b *Binary, log io.Writer) *resul
 	variables := slices.DeleteFunc(os.Environ(), func(entry string) bool { return !implicitVariable.MatchString(entry) })
 	slices.Sort(variables)
 	request := *r
-	request.Packages, request.Since = nil, ""                                               // a result with an old failure is not kept
-	key, _ := json.Marshal([]any{request, b.suite.OldTimers, settings, cleaned, variables}) // it has only plain values
+	request.Packages, request.Since = nil, ""                            // a result with an old failure is not kept
+	key, _ := json.Marshal([]any{request, settings, cleaned, variables}) // it has only plain values
 
 	ids, _ := testbinary.BuildIDs(ctx, testbinary.Options{Packages: r.Packages, Flags: b.Flags, Env: []string{"GOWORK=" + b.Work}, Log: log})
 	for _, p := range b.packages {

@@ -83,7 +83,7 @@ func TestEachInputEndsACachedResult(t *testing.T) {
 	const dependency = "package dep\n\n//go:noinline\nfunc Value() int { return 1 }\n"
 	dir := t.TempDir()
 	writeFiles(t, dir, map[string]string{
-		"go.mod":                       "module example.com/cached\n\ngo 1.26.0\n",
+		"go.mod":                       "module example.com/cached\n\ngo 1.27.0\n",
 		"cached_test.go":               cachedTests,
 		"dep/dep.go":                   dependency,
 		"dep/dep_test.go":              "package dep\n\nimport \"testing\"\n\nfunc TestFails(t *testing.T) { t.Fail() }\n",
@@ -126,7 +126,7 @@ func TestEachInputEndsACachedResult(t *testing.T) {
 			changeFile(t, "cached_test.go", strings.Replace(cachedTests, "t.Log", "t.Error", 1))
 		},
 		"godebug": func(t *testing.T) {
-			changeFile(t, "go.mod", "module example.com/cached\n\ngo 1.26.0\n\ngodebug panicnil=1\n")
+			changeFile(t, "go.mod", "module example.com/cached\n\ngo 1.27.0\n\ngodebug panicnil=1\n")
 		},
 		"setting": func(t *testing.T) { t.Setenv("FAULTLINE_BASE_SEED", "7") },
 	} {

@@ -119,7 +119,7 @@ func (g *generator) files(n int) (internal, external string) {
 func TestAgreesWithGoTest(t *testing.T) {
 	needs(t, "END_TO_END")
 	g := &generator{Rand: rand.New(rand.NewPCG(*generatorSeed, 0))} //nolint:gosec // the same packages each time
-	files := map[string]string{"go.mod": "module example.com/generated\n\ngo 1.26.0\n"}
+	files := map[string]string{"go.mod": "module example.com/generated\n\ngo 1.27.0\n"}
 	for n := range *generatedPackages {
 		files[fmt.Sprintf("p%d/a_test.go", n)], files[fmt.Sprintf("p%d/b_test.go", n)] = g.files(n)
 	}

@@ -33,8 +33,6 @@ type Result struct {
 	Added    []accepted.Entry   // the entries that --accept has added
 	Written  []string           // the files of accepted failures that were changed
 
-	OldTimers bool // the module asks for older timers than the simulation has
-
 	LeftOut map[string][]string // the files of --schema that are not applied, by what they are
 }
 
@@ -66,7 +64,7 @@ func Run(ctx context.Context, r *Request, o Options) (*Result, error) {
 	if r.JSON && !o.Progress { // gotestsum counts each line there as an error
 		log = io.Discard
 	}
-	result := &Result{OldTimers: b.suite.OldTimers, LeftOut: b.leftOut}
+	result := &Result{LeftOut: b.leftOut}
 	var cache *resultCache
 	var cached []protocol.Report
 	err = m.watch(ctx, func(ctx context.Context) (err error) {

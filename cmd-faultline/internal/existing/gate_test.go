@@ -242,7 +242,7 @@ func TestFlags(t *testing.T) {
 }
 `
 	dir := t.TempDir()
-	writeFiles(t, dir, map[string]string{"go.mod": "module example.com/flags\n\ngo 1.26.0\n", "flags_test.go": source})
+	writeFiles(t, dir, map[string]string{"go.mod": "module example.com/flags\n\ngo 1.27.0\n", "flags_test.go": source})
 	for name, isSetAside := range map[string]bool{"test.benchmem": false, "test.short": true} {
 		t.Setenv("FLAG", name)
 		result, out := run(t, dir, "--seeds=2", ".", "-size=3")
@@ -256,7 +256,7 @@ func TestFlags(t *testing.T) {
 func TestSpinLockIsNoHang(t *testing.T) {
 	needs(t, "THOROUGH")
 	dir := t.TempDir()
-	writeFiles(t, dir, map[string]string{"go.mod": "module example.com/spin\n\ngo 1.26.0\n", "spin_test.go": `package spin
+	writeFiles(t, dir, map[string]string{"go.mod": "module example.com/spin\n\ngo 1.27.0\n", "spin_test.go": `package spin
 
 import (
 	"runtime"

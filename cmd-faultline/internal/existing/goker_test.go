@@ -49,7 +49,7 @@ func gokerModule(t *testing.T) (dir string, tests []string) {
 	}
 	sources, _ := filepath.Glob(filepath.Join(root[0].GOROOT, "src/runtime/testdata/testgoroutineleakprofile/goker/*.go"))
 	files := map[string]string{
-		"go.mod":         "module example.com/goker\n\ngo 1.26.0\n",
+		"go.mod":         "module example.com/goker\n\ngo 1.27.0\n",
 		"pprof/pprof.go": "package pprof\n\ntype Profile struct{}\n\nfunc Lookup(string) Profile { return Profile{} }\n\nfunc (Profile) WriteTo(any, int) {}\n",
 		"goker_test.go":  gokerTests,
 	}

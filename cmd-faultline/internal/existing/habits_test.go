@@ -45,7 +45,7 @@ func TestSelectAfterAStallIsARace(t *testing.T) {
 func TestCountOfEndingGoroutinesIsOneCause(t *testing.T) {
 	needs(t, "END_TO_END")
 	dir := t.TempDir()
-	writeFiles(t, dir, map[string]string{"go.mod": "module example.com/count\n\ngo 1.26.0\n", "count_test.go": `package count
+	writeFiles(t, dir, map[string]string{"go.mod": "module example.com/count\n\ngo 1.27.0\n", "count_test.go": `package count
 
 import ("os"; "runtime"; "testing"; "time")
 

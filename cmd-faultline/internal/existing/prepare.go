@@ -57,7 +57,7 @@ func Prepare(ctx context.Context, r *Request, dir, version string) (*Binary, err
 	if err := b.readSchema(r.Schema); err != nil {
 		return nil, err
 	}
-	if b.Work, b.suite.OldTimers, err = r.writeWorkspace(ctx, dir, version, files); err != nil {
+	if b.Work, err = r.writeWorkspace(ctx, dir, version, files); err != nil {
 		return nil, err
 	}
 	b.Env = append(b.suite.Environment(), r.serverEnvironment()...)

@@ -86,7 +86,7 @@ func listRedis(ctx context.Context, dir, own string) ([]sourcePackage, error) {
 	workFile := filepath.Join(dir, "go.work")
 	err = errors.Join(
 		os.WriteFile(filepath.Join(dir, "go.mod"), fmt.Appendf(nil, "module faultline.test\n\ngo %s\n\nrequire %s %s\n", leastGo, redisModule, version), 0o600),
-		os.WriteFile(workFile, work.text(""), 0o600))
+		os.WriteFile(workFile, work.text(), 0o600))
 	if err != nil {
 		return nil, err
 	}

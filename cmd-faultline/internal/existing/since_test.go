@@ -116,7 +116,7 @@ func TestSinceWithoutFixture(t *testing.T) {
 	t.Setenv("FAULTLINE_ARTIFACTS", "off")
 	dir := t.TempDir()
 	writeFiles(t, dir, map[string]string{
-		"go.mod":                "module example.com/m\n\ngo 1.26\n",
+		"go.mod":                "module example.com/m\n\ngo 1.27\n",
 		".gitignore":            "*.gen\n",
 		"pkg/notes.gen":         "",
 		"pkg/testdata/kept":     "",
@@ -153,8 +153,8 @@ func TestSinceWithAbsolutePaths(t *testing.T) {
 	t.Setenv("FAULTLINE_ARTIFACTS", "off")
 	dir := t.TempDir()
 	writeFiles(t, dir, map[string]string{
-		"go.mod":     "module example.com/m\n\ngo 1.26\n\nrequire example.com/lib v0.0.0\n\nreplace example.com/lib => " + dir + "/lib\n",
-		"lib/go.mod": "module example.com/lib\n\ngo 1.26\n",
+		"go.mod":     "module example.com/m\n\ngo 1.27\n\nrequire example.com/lib v0.0.0\n\nreplace example.com/lib => " + dir + "/lib\n",
+		"lib/go.mod": "module example.com/lib\n\ngo 1.27\n",
 		"lib/lib.go": "package lib\n\nconst Answer = `right`\n",
 		"answer.txt": "right",
 		"code/m_test.go": `package m

@@ -78,7 +78,7 @@ func TestVerdicts(t *testing.T) {
 	}
 }
 
-func TestOldTimersAndServersOutside(t *testing.T) {
+func TestOldModuleAndServersOutside(t *testing.T) {
 	dir := quickModule(t, "accepted")
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -89,17 +89,6 @@ func TestOldTimersAndServersOutside(t *testing.T) {
 	writeFiles(t, dir, map[string]string{"go.mod": "module example.com/old\n\ngo 1.22\n", "hides_test.go": `package accepted
 
 import ("net"; "os"; "testing"; "time")
-
-func TestStaleValue(t *testing.T) {
-	timer := time.NewTimer(time.Millisecond)
-	time.Sleep(time.Second)
-	timer.Reset(time.Hour)
-	select {
-	case <-timer.C:
-		t.Error("the channel has a stale value")
-	default:
-	}
-}
 
 func TestSleeps(*testing.T) { <-time.After(time.Hour) }
 
@@ -113,10 +102,7 @@ func TestPolls(*testing.T) {
 }
 `})
 	result, out := run(t, dir, "-v")
-	want := map[string]string{"TestStaleValue": "passed", "TestSleeps": "passed", "TestPolls": "not simulated"}
-	if strings.HasPrefix(runtime.Version(), "go1.26") { // later releases have only the new timers
-		want["TestStaleValue"] = "failed"
-	}
+	want := map[string]string{"TestSleeps": "passed", "TestPolls": "not simulated"}
 	if got := verdicts(result); !maps.Equal(got, want) || !strings.Contains(out, "it keeps waiting for a server") {
 		t.Errorf("got %v, want %v\n%s", got, want, out)
 	}

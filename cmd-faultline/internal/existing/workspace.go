@@ -85,10 +85,10 @@ func readModuleFile(ctx context.Context, kind, path string) (*moduleFile, error)
 // writeWorkspace writes a workspace to dir that has the user's modules and requires faultline. So their
 // go.mod files stay as they are, and so do their language versions. It returns the path of go.work. own is the
 // version of this command. A vendor directory adds to the overlay.
-func (r *Request) writeWorkspace(ctx context.Context, dir, own string, files *overlay) (path string, oldTimers bool, err error) {
-	envs, err := goJSON[struct{ GOWORK, GOMOD, GOVERSION string }](ctx, "env", "-C", cmp.Or(r.dir, "."), "-json", "GOWORK", "GOMOD", "GOVERSION")
+func (r *Request) writeWorkspace(ctx context.Context, dir, own string, files *overlay) (path string, err error) {
+	envs, err := goJSON[struct{ GOWORK, GOMOD string }](ctx, "env", "-C", cmp.Or(r.dir, "."), "-json", "GOWORK", "GOMOD")
 	if err != nil {
-		return "", false, err
+		return "", err
 	}
 	var work *moduleFile
 	env := envs[0]
@@ -105,29 +105,29 @@ func (r *Request) writeWorkspace(ctx context.Context, dir, own string, files *ov
 		err = errors.New("there is no go.mod file here or above; run faultline test in a module")
 	}
 	if err != nil {
-		return "", false, err
+		return "", err
 	}
 	vendored, err := readVendored(root, r.Mod, work.Go, inWorkspace)
 	if err != nil {
-		return "", false, err
+		return "", err
 	}
 	requirements, err := work.useVendored(vendored, root, dir, files)
 	if err != nil {
-		return "", false, err
+		return "", err
 	}
 	libraryVersion, err := work.addLibrary(ctx, dir, own)
 	if err != nil {
-		return "", false, err
+		return "", err
 	}
 	servers, err := r.addServers(ctx, work, dir, own, libraryVersion)
 	if err != nil {
-		return "", false, err
+		return "", err
 	}
 	work.Use = append(work.Use, struct{ DiskPath string }{dir})
 	path = filepath.Join(dir, "go.work")
-	return path, work.hasOldTimers(env.GOVERSION), errors.Join(
+	return path, errors.Join(
 		os.WriteFile(filepath.Join(dir, "go.mod"), fmt.Appendf(nil, "module faultline.test\n\ngo %s\n\nrequire %s %s\n%s", leastGo, library, libraryVersion, requirements+servers), 0o600),
-		os.WriteFile(path, work.text(env.GOVERSION), 0o600))
+		os.WriteFile(path, work.text(), 0o600))
 }
 
 // addLibrary returns the version of the library to require, given that of this command. A command that
@@ -155,24 +155,10 @@ func (f *moduleFile) addLibrary(ctx context.Context, dir, own string) (string, e
 }
 
 // leastGo is the Go version that faultline needs.
-const leastGo = "1.26.0"
+const leastGo = "1.27.0"
 
-// hasOldTimers reports whether a toolchain gives a module or a workspace the timers from before Go 1.23.
-func (f *moduleFile) hasOldTimers(toolchain string) bool {
-	settings := map[string]string{"default": "go" + f.Go}
-	for _, d := range f.Godebug {
-		settings[d.Key] = d.Value
-	}
-	isOld := version.Compare(settings["default"], "go1.23") < 0
-	if value, isSet := settings["asynctimerchan"]; isSet {
-		isOld = value != "0"
-	}
-	return isOld && strings.HasPrefix(toolchain, "go1.26")
-}
-
-// text returns the contents of go.work for a toolchain. The GODEBUG defaults remain those of the user's Go
-// version, except that timers need the implementation of Go 1.23.
-func (f *moduleFile) text(toolchain string) []byte {
+// text returns the contents of go.work. The GODEBUG defaults remain those of the user's Go version.
+func (f *moduleFile) text() []byte {
 	line, debug := f.Go, map[string]string{}
 	if version.Compare("go"+f.Go, "go"+leastGo) < 0 {
 		line, debug["default"] = leastGo, "go1.20" // older versions have no other defaults
@@ -182,9 +168,6 @@ func (f *moduleFile) text(toolchain string) []byte {
 	}
 	for _, d := range f.Godebug {
 		debug[d.Key] = d.Value
-	}
-	if strings.HasPrefix(toolchain, "go1.26") { // later versions have only that implementation
-		debug["asynctimerchan"] = "0"
 	}
 	text := fmt.Appendf(nil, "go %s\n", line)
 	for key, value := range debug {

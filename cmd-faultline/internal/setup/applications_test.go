@@ -163,7 +163,7 @@ func TestFromDeploymentToPromise(t *testing.T) {
 func TestApplicationOnLocalhost(t *testing.T) {
 	needsBuilds(t)
 	dir := setuptest.Tree(t, map[string]string{
-		"go.mod":       "module example.com/app\n\ngo 1.26\n",
+		"go.mod":       "module example.com/app\n\ngo 1.27\n",
 		"compose.yaml": "services: {mail: {image: mailhog/mailhog, ports: ['2525:1025']}}",
 		"main.go": `package main
 
@@ -205,7 +205,7 @@ func TestNoDeployment(t *testing.T) {
 func TestURLFromTheShell(t *testing.T) {
 	needsBuilds(t)
 	dir := setuptest.Tree(t, map[string]string{
-		"go.mod": "module example.com/app\n\ngo 1.26\n",
+		"go.mod": "module example.com/app\n\ngo 1.27\n",
 		"compose.yaml": `services:
   web: {image: app, environment: [APP_SECRET, HOOK_URL, SITE_URL, JWT_SECRET], ports: ["80:80"]}
   broken: {image: app, environment: [OTHER_URL], ports: ["81:80"]}`,
@@ -242,7 +242,7 @@ func TestMySQLApplication(t *testing.T) {
 		t.Fatal(err)
 	}
 	dir := setuptest.Tree(t, map[string]string{
-		"go.mod": "module example.com/app\n\ngo 1.26\n\n" +
+		"go.mod": "module example.com/app\n\ngo 1.27\n\n" +
 			"require github.com/go-sql-driver/mysql v1.10.2\nrequire filippo.io/edwards25519 v1.2.0\n",
 		"go.sum": string(sums),
 		"main.go": `package main
@@ -265,7 +265,7 @@ func TestMySQLApplication(t *testing.T) {
 func TestAbsentDependencyIsTheCause(t *testing.T) {
 	needsBuilds(t)
 	dir := setuptest.Tree(t, map[string]string{
-		"go.mod":       "module example.com/app\n\ngo 1.26\n",
+		"go.mod":       "module example.com/app\n\ngo 1.27\n",
 		"main.go":      "package main\n\nimport \"net\"\n\nfunc main() { _, err := net.Dial(\"tcp\", \"db:27017\"); panic(err) }\n",
 		"compose.yaml": "services:\n  app: {image: example/app}\n  db: {image: mongo}\n  queue: {image: rabbitmq}\n",
 	})
@@ -281,7 +281,7 @@ func TestAbsentDependencyIsTheCause(t *testing.T) {
 func TestProgramThatNeverListens(t *testing.T) {
 	needsBuilds(t)
 	dir := setuptest.Tree(t, map[string]string{
-		"go.mod":                    "module example.com/app\n\ngo 1.26\n",
+		"go.mod":                    "module example.com/app\n\ngo 1.27\n",
 		"main.go":                   "package main\n\nimport \"log\"\n\nfunc main() { log.Fatal(\"no secret\") }\n",
 		"compose.yaml":              "services: {db: {image: postgres, ports: ['5432:5432']}}",
 		"docker/Dockerfile":         "FROM node\nCMD npm start",

@@ -37,7 +37,7 @@ func contents(t *testing.T, dir string) map[string]string {
 func clone() map[string]string {
 	files := map[string]string{"LICENSE": "license", "faultline/a_test.go": "", "faultline/testdata/a": "", "faultline/nested/go.mod": ""}
 	for _, name := range []string{"faultline", "fault", "check", "scenario", "harness-etcd"} {
-		files[name+"/go.mod"] = "module " + firsttest.ModulePrefix + name + "\n\ngo 1.26.0\n"
+		files[name+"/go.mod"] = "module " + firsttest.ModulePrefix + name + "\n\ngo 1.27.0\n"
 		files[name+"/a.go"] = "package a\n"
 	}
 	files["faultline/go.mod"] += "\nrequire " + firsttest.ModulePrefix + "fault v0.1.0\n"
@@ -108,7 +108,7 @@ func TestRaisedGoLineIsNamed(t *testing.T) {
 		if err := Init(t.Context(), o); err != nil {
 			t.Fatal(err)
 		}
-		setuptest.WantAll(t, said, "raised the go line of go.mod from 1.21 to 1.26.0")
+		setuptest.WantAll(t, said, "raised the go line of go.mod from 1.21 to 1.27.0")
 	}
 }
 

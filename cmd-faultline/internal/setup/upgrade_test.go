@@ -14,7 +14,7 @@ import (
 func cloneWith(t *testing.T, internal string) string {
 	t.Helper()
 	files := clone()
-	files[internal+"/go.mod"] = "module " + firsttest.ModulePrefix + internal + "\n\ngo 1.26.0\n"
+	files[internal+"/go.mod"] = "module " + firsttest.ModulePrefix + internal + "\n\ngo 1.27.0\n"
 	files[internal+"/a.go"] = "package a\n"
 	files["faultline/go.mod"] += "require " + firsttest.ModulePrefix + internal + " v0.1.0\n"
 	files["faultline/a.go"] += "import _ \"" + firsttest.ModulePrefix + internal + "\"\n"

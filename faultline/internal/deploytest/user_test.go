@@ -35,7 +35,7 @@ func newShop(t *testing.T) shop {
 		t.Fatal(err)
 	}
 	s.write("go.work", strings.ReplaceAll(string(work), "./", clone+"/")+"\nuse .\n")
-	s.write("go.mod", "module example.com/shop\n\ngo 1.26.0\n")
+	s.write("go.mod", "module example.com/shop\n\ngo 1.27.0\n")
 	if err := os.CopyFS(filepath.Join(s.dir, "accounts"), os.DirFS(filepath.Join(clone, "docs/examples/accounts"))); err != nil {
 		t.Fatal(err)
 	}

@@ -34,15 +34,14 @@ type existingTest struct {
 // ExistingTest returns the test function that a search of faultline test runs.
 func ExistingTest(s *protocol.Suite, search protocol.Search) unit.Test {
 	return unit.Test{
-		Name:      testpattern.Top(search.Test),
-		Index:     search.Index,
-		Args:      flag.Args(),
-		Run:       s.Run,
-		Skip:      s.Skip,
-		Parallel:  s.Parallel,
-		Timeout:   cmp.Or(s.Timeout, unit.DefaultPatience),
-		OldTimers: s.OldTimers,
-		Patience:  max(s.Timeout, unit.DefaultPatience),
+		Name:     testpattern.Top(search.Test),
+		Index:    search.Index,
+		Args:     flag.Args(),
+		Run:      s.Run,
+		Skip:     s.Skip,
+		Parallel: s.Parallel,
+		Timeout:  cmp.Or(s.Timeout, unit.DefaultPatience),
+		Patience: max(s.Timeout, unit.DefaultPatience),
 	}
 }
 

@@ -99,9 +99,6 @@ func (c *coordinator) nativeEnvironment(nodes []*node) []string {
 		// A stress test collects thousands of times, and in this binary each collection also marks the simulator.
 		entries = append(entries, fmt.Sprint("GOGC=", run.GCPercent))
 	}
-	if c.suite.OldTimers {
-		entries = append(entries, strings.TrimSuffix("GODEBUG=asynctimerchan=1,"+os.Getenv("GODEBUG"), ","))
-	}
 	if len(c.suite.ServersOf(local.Postgres)) > 0 {
 		entries = append(entries, "PGHOST="+noSockets)
 	}

@@ -31,7 +31,7 @@ type Machine struct {
 // Touched says what a run has used that is refused or made up, or returns "". Only the real machine can tell whether
 // the verdict of such a run is right.
 func (u *Test) Touched() string {
-	return cmp.Or(u.containers(), u.Refusal(), u.lackingCommand(), u.refusedCall(), u.hiddenFile(), u.unknownHost(), u.memoryUse(), u.cCode(), u.newTimers())
+	return cmp.Or(u.containers(), u.Refusal(), u.lackingCommand(), u.refusedCall(), u.hiddenFile(), u.unknownHost(), u.memoryUse(), u.cCode())
 }
 
 // Suspect returns what the run has touched, if that can explain how it has failed. Otherwise it returns "".
@@ -144,13 +144,6 @@ func (u *Test) memoryUse() string {
 func (u *Test) cCode() string {
 	for _, pkg := range u.runtime.CPackages() {
 		return "it calls C code of " + pkg + ", which does not see the simulated files and clock"
-	}
-	return ""
-}
-
-func (u *Test) newTimers() string {
-	if u.OldTimers && u.runtime.UsedNewTimers() {
-		return "it uses a timer in a way that has another result with the timers from before Go 1.23"
 	}
 	return ""
 }

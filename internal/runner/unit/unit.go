@@ -58,7 +58,6 @@ type Test struct {
 	Run, Skip     string   // select subtests, as the flags of go test do
 	Parallel      int      // as the flag of go test; 0 for the processors of a node
 	Scope         Scope
-	OldTimers     bool // go test gives it the timers from before Go 1.23
 	SeesRealFiles bool // it can read all files of the real machine
 	MayGiveUp     bool // the run is a random schedule, which no claim depends on
 

@@ -38,7 +38,7 @@ func Write(t *testing.T, archives ...string) *workspace.Workspace {
 // well with it.
 const Three = `
 -- go.work --
-go 1.26.0
+go 1.27.0
 
 use (
 	./kernel
@@ -56,7 +56,7 @@ the license
 -- kernel/go.mod --
 module github.com/hmdsefi/faultline/kernel
 
-go 1.26.0
+go 1.27.0
 -- kernel/doc.go --
 // Package kernel is small.
 package kernel
@@ -66,7 +66,7 @@ const One = 1
 -- simdisk/go.mod --
 module github.com/hmdsefi/faultline/simdisk
 
-go 1.26.0
+go 1.27.0
 
 require github.com/hmdsefi/faultline/kernel v0.1.0
 -- simdisk/doc.go --
@@ -80,7 +80,7 @@ const Two = kernel.One + 1
 -- cmd-faultline/go.mod --
 module github.com/hmdsefi/faultline/cmd-faultline
 
-go 1.26.0
+go 1.27.0
 -- cmd-faultline/faultline/main.go --
 // Command faultline is small.
 package main

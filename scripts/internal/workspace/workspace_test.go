@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-const work = `go 1.26.0
+const work = `go 1.27.0
 
 use (
 	./cmd-faultline
@@ -58,8 +58,8 @@ func TestOpen(t *testing.T) {
 func TestOpenErrors(t *testing.T) {
 	for _, test := range []struct{ name, text, want string }{
 		{"two versions", strings.Replace(work, "kernel v0.1.0", "kernel v0.2.0", 1), "one version"},
-		{"no version", "go 1.26.0\n\nuse ./kernel\n", "no versioned replace"},
-		{"not a go.work", "gone 1.26.0\n", "gone"},
+		{"no version", "go 1.27.0\n\nuse ./kernel\n", "no versioned replace"},
+		{"not a go.work", "gone 1.27.0\n", "gone"},
 	} {
 		root := t.TempDir()
 		write(t, root, "go.work", test.text)

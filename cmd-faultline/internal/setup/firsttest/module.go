@@ -21,7 +21,7 @@ func (w *Writer) CreateModule() error {
 	if err != nil {
 		return err
 	}
-	text := fmt.Sprintf("module %q\n\ngo 1.26.0\n", path.Join(app.Module.Path, w.FromRoot(w.TestDir)))
+	text := fmt.Sprintf("module %q\n\ngo 1.27.0\n", path.Join(app.Module.Path, w.FromRoot(w.TestDir)))
 	if err := w.Create(filepath.Join(w.TestDir, "go.mod"), []byte(text)); err != nil {
 		return err
 	}

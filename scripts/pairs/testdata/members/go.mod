@@ -1,5 +1,5 @@
 module example.com/members
 
-go 1.26.0
+go 1.27.0
 
 require github.com/lib/pq v1.12.3

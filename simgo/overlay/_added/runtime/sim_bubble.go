@@ -62,7 +62,6 @@ type simBubble struct {
 	hashCost   int64  // see sim_memo_password.go
 	goroutines int    // of all processes
 	memoryUse  simMemoryUse
-	newTimers  bool  // see simUsesNewTimers
 	wallOffset int64 // of the test's wall clock from its monotonic clock
 
 	mapSeed   uintptr

@@ -40,7 +40,6 @@ var simgoDoor = &simTable{
 		return b.naps, b.goroutines
 	},
 	memoryUse: func() simMemoryUse { return getg().bubble.sim.memoryUse },
-	newTimers: func() bool { return getg().bubble.sim.newTimers },
 	checkC:    func(pc uintptr) { simCheckC(pc) },
 
 	newProcess:     simNewProcess,

@@ -29,7 +29,6 @@ type simTable struct {
 	keyCost   func() (memoized, other int64)       // the typical nanoseconds of primes and password hashes so far
 	usage     func() (naps uint64, goroutines int) // how often a busy goroutine had to sleep, and how many goroutines programs have
 	memoryUse func() simMemoryUse
-	newTimers func() bool      // whether a program has done something that had another result with the timers before Go 1.23
 	checkC    func(pc uintptr) // with 0, calls calledC if a thread of C code was refused something
 
 	// Processes.

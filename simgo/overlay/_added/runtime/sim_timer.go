@@ -122,11 +122,7 @@ func (t *timer) simRevoke() bool {
 		return false
 	}
 	if t.isChan {
-		drained := timerchandrain(t.hchan()) // a bubble forgets this if the timer fires again at once
-		if isDue := t.when != 0 && t.when <= p.monotonic+simMoment; isDue || drained {
-			simUsesNewTimers()
-		}
-		return drained
+		return timerchandrain(t.hchan()) // a bubble forgets this if the timer fires again at once
 	}
 	started := t.sim.started.ptr()
 	t.sim.started = 0
@@ -145,10 +141,3 @@ func (t *timer) simRevoke() bool {
 
 // simDoNothing replaces the function of a goroutine that has not run.
 func simDoNothing() {}
-
-// simUsesNewTimers notes that a program does something that had another result before Go 1.23.
-func simUsesNewTimers() {
-	if simAsksSystem() {
-		getg().bubble.sim.newTimers = true
-	}
-}

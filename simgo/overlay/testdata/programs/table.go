@@ -28,7 +28,6 @@ type table struct {
 	keyCost   func() (memoized, other int64)       // the typical nanoseconds of primes and password hashes so far
 	usage     func() (naps uint64, goroutines int) // how often a busy goroutine had to sleep, and how many goroutines programs have
 	memoryUse func() memoryUse
-	newTimers func() bool      // whether a program has done something that had another result with the timers before Go 1.23
 	checkC    func(pc uintptr) // with 0, calls calledC if a thread of C code was refused something
 
 	// Processes.
@@ -479,4 +478,4 @@ type who struct {
 	ordinal uint32  // in its process, from 1
 }
 
-const tableVersion uint64 = 0x96235a2377333ffa
+const tableVersion uint64 = 0xc95a1d0dd9745c34

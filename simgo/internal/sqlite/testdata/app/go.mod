@@ -1,6 +1,6 @@
 module example.com/app
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/mattn/go-sqlite3 v1.14.55

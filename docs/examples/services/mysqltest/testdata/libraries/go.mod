@@ -1,6 +1,6 @@
 module example.com/libraries
 
-go 1.26.0
+go 1.27.0
 
 require github.com/pressly/goose/v3 v3.27.0
 
