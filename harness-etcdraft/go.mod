@@ -7,17 +7,17 @@ require (
 	github.com/hmdsefi/faultline/fault v0.1.0
 	github.com/hmdsefi/faultline/faultline v0.1.0
 	github.com/hmdsefi/faultline/history v0.1.0
+	github.com/hmdsefi/faultline/human v0.1.0
 	github.com/hmdsefi/faultline/internal v0.1.0
 	github.com/hmdsefi/faultline/kernel v0.1.0
 	github.com/hmdsefi/faultline/simdisk v0.1.0
 	go.etcd.io/raft/v3 v3.7.0
-	google.golang.org/protobuf v1.36.11
+	google.golang.org/protobuf v1.36.12
 )
 
 require (
 	github.com/anishathalye/porcupine v1.3.1 // indirect
 	github.com/hmdsefi/faultline/artifact v0.1.0 // indirect
-	github.com/hmdsefi/faultline/human v0.1.0
 	github.com/hmdsefi/faultline/internal/runner v0.1.0 // indirect
 	github.com/hmdsefi/faultline/shrink v0.1.0 // indirect
 	github.com/hmdsefi/faultline/simgo v0.1.0 // indirect

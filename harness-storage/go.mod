@@ -7,6 +7,7 @@ require (
 	github.com/dgraph-io/badger/v4 v4.9.6
 	github.com/hmdsefi/faultline/fault v0.1.0
 	github.com/hmdsefi/faultline/faultline v0.1.0
+	github.com/mattn/go-sqlite3 v1.14.58
 	github.com/tidwall/buntdb v1.4.0
 	go.etcd.io/bbolt v1.5.1
 	modernc.org/sqlite v1.64.0
@@ -51,7 +52,6 @@ require (
 	github.com/kr/pretty v0.3.1 // indirect
 	github.com/kr/text v0.2.0 // indirect
 	github.com/mattn/go-isatty v0.0.24 // indirect
-	github.com/mattn/go-sqlite3 v1.14.55
 	github.com/matttproud/golang_protobuf_extensions v1.0.4 // indirect
 	github.com/minio/minlz v1.0.1-0.20250507153514-87eb42fe8882 // indirect
 	github.com/ncruces/go-strftime v1.1.0 // indirect

@@ -243,7 +243,7 @@ func TestMySQLApplication(t *testing.T) {
 	}
 	dir := setuptest.Tree(t, map[string]string{
 		"go.mod": "module example.com/app\n\ngo 1.27\n\n" +
-			"require github.com/go-sql-driver/mysql v1.10.2\nrequire filippo.io/edwards25519 v1.2.0\n",
+			"require github.com/go-sql-driver/mysql v1.11.0\nrequire filippo.io/edwards25519 v1.2.0\n",
 		"go.sum": string(sums),
 		"main.go": `package main
 			import ("database/sql"; "net/http"; "log"; _ "github.com/go-sql-driver/mysql")
