@@ -55,7 +55,9 @@ func passes(t *testing.T, dir string) {
 	if match == nil {
 		t.Fatal(out)
 	}
-	if percent, _ := strconv.Atoi(match[1]); percent <= 50 || strings.Contains(out, "WARNING") {
+	// A recovered panic is the application's own. PocketBase has one if its installer finds the database closed.
+	hasWarning := strings.Count(out, "WARNING") > strings.Count(out, "has recovered a panic")
+	if percent, _ := strconv.Atoi(match[1]); percent <= 50 || hasWarning {
 		t.Error(out)
 	}
 	t.Log(match[0])
