@@ -52,12 +52,12 @@ func (s Signature) String() string {
 
 // parseSignature reads a recorded signature. The result has either its brief form or its whole form.
 func parseSignature(text string) Signature {
-	at := strings.LastIndex(text, marksField)
-	if at < 0 {
+	text, marks, isWhole := strings.CutLast(text, marksField)
+	if !isWhole {
 		return Signature{Brief: text}
 	}
-	s := Signature{Marks: strings.Fields(text[at+len(marksField):])}
-	text, s.IsFragile = strings.CutSuffix(text[:at], fragileField)
+	s := Signature{Marks: strings.Fields(marks)}
+	text, s.IsFragile = strings.CutSuffix(text, fragileField)
 	for i, field := range frequencyFields {
 		if Whole, ok := strings.CutSuffix(text, field); ok {
 			s.Whole, s.Frequency = Whole, Frequency(i)

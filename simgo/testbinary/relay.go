@@ -208,11 +208,11 @@ func (r *relay) owner(name string) (*testing.T, string) {
 		if s := r.subtests[name]; s != nil {
 			return s.t, name
 		}
-		i := strings.LastIndexByte(name, '/')
-		if i < 0 {
+		parent, _, ok := strings.CutLast(name, "/")
+		if !ok {
 			break
 		}
-		name = name[:i]
+		name = parent
 	}
 	return r.t, r.t.Name()
 }

@@ -129,8 +129,8 @@ func runFirst(ctx context.Context, b *Binary, pattern string, limit time.Duratio
 		}
 		if from == attempts {
 			said := p.output
-			if i := strings.LastIndex(said, w.startLine); i >= 0 && w.startLine != "" { // what others have said does not matter
-				said = said[i+len(w.startLine):]
+			if _, own, ok := strings.CutLast(said, w.startLine); ok && w.startLine != "" { // what others have said does not matter
+				said = own
 			}
 			return nil, nil, fmt.Errorf("%s of %s ends the process, which %s, so the tests behind it are not run; leave it out with --run\n%s",
 				w.last, b.Package, p.crash(), strings.TrimSpace(said))

@@ -74,10 +74,9 @@ type repeats map[string]int
 // unnumbered takes the next of several siblings, and takes away the number that tells it from earlier siblings. Package
 // testing numbers it again, and then also counts the subtests of another function with the same name.
 func (r repeats) unnumbered(subtest string) string {
-	if at := strings.LastIndexByte(subtest, '#'); at >= 0 {
-		plain := subtest[:at]
+	if plain, number, ok := strings.CutLast(subtest, "#"); ok {
 		hasNumber := r[plain] > 0 || strings.HasSuffix(plain, "/") // a subtest without a name always has one
-		if hasNumber && subtest[at:] == fmt.Sprintf("#%02d", r[plain]) {
+		if hasNumber && number == fmt.Sprintf("%02d", r[plain]) {
 			subtest = plain
 		}
 	}
