@@ -22,7 +22,7 @@ var bans = []ban{
 	{
 		rule: "wall-clock",
 		names: []string{
-			"time.Now", "time.Since", "time.Until",
+			"time.Now", "time.Since", "time.Until", "uuid.NewV7",
 		},
 		why: "reads the real clock, which no seed repeats: use Now or Monotonic of the node",
 	},
@@ -48,6 +48,7 @@ var bans = []ban{
 	},
 	{
 		rule:     "crypto-rand",
+		names:    []string{"uuid.New", "uuid.NewV4"},
 		packages: []string{"crypto/rand"},
 		why:      cryptoRand,
 	},

@@ -286,7 +286,7 @@ var sharedState = map[string]bool{
 	"image": true, "image/gif": true, "image/jpeg": true, "image/png": true,
 	"log": true, "log/internal": true, "log/slog": true, "math/rand": true, "mime": true,
 	"net/http": true, "net/http/cookiejar": true, "net/http/httptest": true, "net/http/pprof": true,
-	"net/rpc": true, "net/smtp": true, "testing/quick": true, "testing/slogtest": true,
+	"net/rpc": true, "net/smtp": true, "testing/quick": true, "testing/slogtest": true, "uuid": true,
 }
 
 // isProgram reports whether every process has the variables of a package for itself: it
