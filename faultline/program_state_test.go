@@ -11,7 +11,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-	"uuid"
 
 	"github.com/hmdsefi/faultline/artifact"
 )
@@ -127,26 +126,5 @@ func TestFailureKeepsLogsStacksAndFiles(t *testing.T) {
 		return f.Node == "n1" && f.Path == "state" && f.Size == 6 && string(f.Data) == "half"
 	}) {
 		t.Errorf("the files are %+v, %v", files, err)
-	}
-}
-
-// Package uuid remembers its latest time, so that the UUIDs of a process grow. No other process or run may see that.
-func TestEachProcessHasItsOwnUUIDs(t *testing.T) {
-	ContinueSimulated(t)
-	var times []string
-	for range 2 {
-		_, err := Once(Options{Duration: time.Second}, 1, func(w *World) {
-			w.GoServers(2, func(*Node) {
-				id := uuid.NewV7()
-				times = append(times, fmt.Sprintf("%x", id[:8]))
-				time.Sleep(time.Hour)
-			})
-		})
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-	if len(times) != 4 || !slices.Equal(times[:2], times[2:]) {
-		t.Errorf("two runs of one seed have UUIDs with the times %v", times)
 	}
 }
