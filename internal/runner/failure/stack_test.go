@@ -34,8 +34,8 @@ func TestShortStackEndsAboveTheSimulator(t *testing.T) {
 	for in, want := range map[string]string{
 		head + user + "\n" + simulator:                        head + user,
 		head + user + "\n" + simulator + "\n\n" + head + user: head + user + "\n\n" + head + user,
-		head + simulator:                                      head + simulator,
-		head + user + "\n" + simulator + "\n" + user + "\n":   head + user + "\n" + simulator + "\n" + user,
+		head + simulator: head + simulator,
+		head + user + "\n" + simulator + "\n" + user + "\n": head + user + "\n" + simulator + "\n" + user,
 		"": "",
 	} {
 		if got := ShortenStack(in); got != want {
