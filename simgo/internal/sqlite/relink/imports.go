@@ -36,7 +36,7 @@ var harmless = sync.OnceValue(func() *regexp.Regexp {
 		`(u|ubrk|ucol|uregex)_\w+`, // ICU
 
 		// What cgo and the C compiler add.
-		`_cgo\w+|_GLOBAL_OFFSET_TABLE_|__stack_chk_\w+|__assert_fail|abort|__aarch64_\w+|__cpu_\w+|__[a-z]+[sdtx][fi][23]?`,
+		`_cgo\w+|_GLOBAL_OFFSET_TABLE_|__tls_get_addr|__stack_chk_\w+|__assert_fail|abort|__aarch64_\w+|__cpu_\w+|__[a-z]+[sdtx][fi][23]?`,
 
 		// These only prepare or follow a function that is replaced.
 		`pthread_(mutexattr|cond)_\w+|pthread_join|dlsym|dlclose`,

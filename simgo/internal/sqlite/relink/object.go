@@ -34,6 +34,19 @@ func isImport(s elf.Symbol) bool { return s.Section == elf.SHN_UNDEF && s.Name !
 
 func isExport(s elf.Symbol) bool { return !isImport(s) && elf.ST_BIND(s.Info) == elf.STB_GLOBAL }
 
+// isThreadLocal reports whether a symbol is a variable of each thread. On arm64 the compiler adds labels for those.
+func isThreadLocal(s elf.Symbol) bool {
+	return elf.ST_TYPE(s.Info) == elf.STT_TLS && !strings.HasPrefix(s.Name, ".L") && !strings.HasPrefix(s.Name, "$")
+}
+
+// stepCounter is the driver's only thread-local variable. The driver asks whether it is 0, which tells SQLite's sorter
+// threads from the thread that has the connection. A node has no sorter threads, but its call can go on in any thread.
+// So the counter starts far from 0 in each thread, and the answer does not depend on the real scheduler.
+const (
+	stepCounter      = "_sqlite3_stepping"
+	stepCounterStart = 1 << 30
+)
+
 // sectionFor returns the new name of a section that has variables. The C linker joins the sections of one name.
 func sectionFor(s *elf.Section) (name string, ok bool) {
 	switch {
@@ -50,7 +63,10 @@ func (o *object) renamed() []byte {
 	e := editor{slices.Clone(o.data)}
 	sections := map[uint64]string{}
 	for i, s := range o.file.Sections {
-		if name, ok := sectionFor(s); ok {
+		if s.Flags&elf.SHF_TLS != 0 { // it has only stepCounter
+			e.setContents(i, order.AppendUint32(nil, stepCounterStart))
+			sections[e.sectionHeader(i)] = ".tdata"
+		} else if name, ok := sectionFor(s); ok {
 			sections[e.sectionHeader(i)] = name
 		}
 	}
@@ -79,8 +95,18 @@ func (e *editor) sectionHeader(section int) uint64 {
 	return first + uint64(section)*uint64(unsafe.Sizeof(elf.Section64{}))
 }
 
+// setContents replaces the contents of a section. They move to the end of the file.
+func (e *editor) setContents(section int, contents []byte) {
+	header := e.data[e.sectionHeader(section):]
+	if kind := header[unsafe.Offsetof(elf.Section64{}.Type):]; order.Uint32(kind) == uint32(elf.SHT_NOBITS) {
+		order.PutUint32(kind, uint32(elf.SHT_PROGBITS))
+	}
+	order.PutUint64(header[unsafe.Offsetof(elf.Section64{}.Off):], uint64(len(e.data)))
+	order.PutUint64(header[unsafe.Offsetof(elf.Section64{}.Size):], uint64(len(contents)))
+	e.data = append(e.data, contents...)
+}
+
 // setNames renames the symbols or section headers at some offsets. Both begin with an index into a table of strings.
-// That table moves to the end of the file, where it can grow.
 func (e *editor) setNames(table int, names map[uint64]string) {
 	header := e.data[e.sectionHeader(table):]
 	offset, size := header[unsafe.Offsetof(elf.Section64{}.Off):], header[unsafe.Offsetof(elf.Section64{}.Size):]
@@ -89,7 +115,5 @@ func (e *editor) setNames(table int, names map[uint64]string) {
 		order.PutUint32(e.data[at:], uint32(len(text)))
 		text = append(text, names[at]+"\x00"...)
 	}
-	order.PutUint64(offset, uint64(len(e.data)))
-	order.PutUint64(size, uint64(len(text)))
-	e.data = append(e.data, text...)
+	e.setContents(table, text)
 }

@@ -71,8 +71,11 @@ func check(pkg string, s elf.Symbol, exports map[string]bool) error {
 		}
 		return nil
 	}
-	if s.Section == elf.SHN_COMMON || elf.ST_TYPE(s.Info) == elf.STT_TLS {
+	if s.Section == elf.SHN_COMMON {
 		return fmt.Errorf("processes would share its variable %s; build without -flto and -fcommon", s.Name)
+	}
+	if isThreadLocal(s) && s.Name != stepCounter {
+		return fmt.Errorf("processes would share its variable %s, which is thread-local; use an earlier release of the driver", s.Name)
 	}
 	if !isImport(s) || exports[s.Name] || harmless().MatchString(s.Name) {
 		return nil

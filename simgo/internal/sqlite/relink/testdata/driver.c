@@ -9,6 +9,11 @@ static int in_data = 100, in_bss;
 
 int count(void *frame) { return ++in_data + ++in_bss; }
 
+static __thread int _sqlite3_stepping;
+
+// is_stepping is what a thread finds that has ended a step which another thread had begun.
+int is_stepping(void *frame) { return --_sqlite3_stepping > 0; }
+
 int sync_file(void *frame) { return fsync(1234) ? errno : 0; }
 
 // grow reports whether blocks of all sizes keep their contents. It leaves the last block in its frame.

@@ -7,7 +7,7 @@
 void **go_entries;
 void crosscall2(void (*fn)(void *), void *frame, int size, size_t context) {}
 
-int count(void *), sync_file(void *), grow(void *);
+int count(void *), is_stepping(void *), sync_file(void *), grow(void *);
 
 static void *no_object;
 
@@ -27,6 +27,9 @@ int main(void) {
 	struct process *a = new_process(), *b = new_process();
 	assert(count_in(a) == 102 && count_in(a) == 104 && count_in(b) == 102);
 	assert(natively(count) == 104 && count_in(a) == 106);
+
+	// A call has the connection in whichever thread it runs.
+	assert(start(a, is_stepping, &no_object).args[0] == 1);
 
 	// A system call suspends its call, except outside of a node.
 	struct message first = start(a, sync_file, &no_object), second = start(b, sync_file, &no_object);
