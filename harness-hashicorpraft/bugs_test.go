@@ -17,7 +17,7 @@ func TestFindsPlantedBugs(t *testing.T) {
 		bugs  bugs
 		check string
 	}{
-		{"NoSync", bugs{noSync: true}, agree}, // one seed in twenty; more often bbolt panics on its damaged file
+		{"NoSync", bugs{noSync: true}, "panic"}, // bbolt meets its damaged file; a longer search would also meet an endless loop there
 		{"LocalReads", bugs{localReads: true}, "operations are linearizable"},
 		{"IgnoreOld", bugs{ignoreOld: true}, agree},
 		{"NewPort", bugs{newPort: true}, "the replicas converge"},
