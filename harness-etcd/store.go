@@ -18,7 +18,7 @@ const registers = "r"
 // largestValue is far below etcd's limit, because each drawn cluster would have to find that limit in a first run of its own.
 const largestValue = 64 << 10
 
-// recovery is how long the members may take to serve again. Dead streams can delay them by 30 seconds, see TestDeadStreams.
+// recovery is how long the members may take to serve again. Before v3.7.5, dead streams can take 30 seconds, see TestDeadStreams.
 const recovery = 45 * time.Second
 
 // store has the functions of the workload. They also pass each member's responses to the checker of revisions.

@@ -12,7 +12,7 @@ import (
 )
 
 // TestCleanupDeadline cuts a client off while it sends a long statement. The cleanup of the connection
-// has a deadline of 15 seconds. In v5.13.0, CancelRequestContextWatcherHandler clears that deadline.
+// has a deadline of 15 seconds. In v5.14.1, CancelRequestContextWatcherHandler clears that deadline.
 func TestCleanupDeadline(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds a test binary with the simulated runtime")

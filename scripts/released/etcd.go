@@ -11,17 +11,17 @@ var etcdBugs = []bug{
 	{
 		Name: "etcd-early-answer", Short: "etcd v3.5.4 confirms a write before it is on disk", What: "a single member confirms a write before it is on disk",
 		Harness: "harness-etcd", Test: "TestCluster", Failure: "revisions never go back", Setting: "Members:1", Seed: 113,
-		Module: "go.etcd.io/etcd/server/v3", With: "v3.5.4", Without: "v3.5.5", Clean: "v3.7.4", Together: etcdModules, Unpinned: etcdUnpinned,
+		Module: "go.etcd.io/etcd/server/v3", With: "v3.5.4", Without: "v3.5.5", Clean: "v3.7.5", Together: etcdModules, Unpinned: etcdUnpinned,
 	},
 	{
 		Name: "etcd-skipped-entry", What: "a member skips an entry after a crash, and differs from the others",
 		Harness: "harness-etcd", Test: "TestCluster", Failure: `"members agree" failed`, Setting: "Defragment:false", Seed: 120,
-		Module: "go.etcd.io/etcd/server/v3", With: "v3.5.2", Without: "v3.5.3", Clean: "v3.7.4", Together: etcdModules, Unpinned: etcdUnpinned,
+		Module: "go.etcd.io/etcd/server/v3", With: "v3.5.2", Without: "v3.5.3", Clean: "v3.7.5", Together: etcdModules, Unpinned: etcdUnpinned,
 	},
 	{
 		Name: "etcd-defragmentation", What: "a member that crashes while it is defragmented differs from the others",
 		Harness: "harness-etcd", Test: "TestCluster", Failure: `"members agree" failed`, Setting: "Defragment:true", Seed: 168,
-		Module: "go.etcd.io/etcd/server/v3", With: "v3.5.5", Without: "v3.5.6", Clean: "v3.7.4", Together: etcdModules, Unpinned: etcdUnpinned,
+		Module: "go.etcd.io/etcd/server/v3", With: "v3.5.5", Without: "v3.5.6", Clean: "v3.7.5", Together: etcdModules, Unpinned: etcdUnpinned,
 	},
 	{
 		Name: "etcd-stale-read", What: "a leader that was replaced responds to a read with an old value",
