@@ -94,15 +94,16 @@ func TestRiver(t *testing.T) {
 		client(w, "shop", func(c *faultline.Client) {
 			pool := must(pgxpool.New(ctx, databaseURL+"?connect_timeout=1"))
 			queue := must(river.NewClient(riverpgxv5.New(pool), &river.Config{}))
-			for order := range 15 {
+			for order, hasOrdered := 0, false; order < 15 || !hasOrdered; order++ { // one outage can refuse 15 orders
 				c.Sleep(time.Duration(c.Rand().IntN(600)) * time.Millisecond)
 				ctx, cancel := context.WithTimeout(ctx, time.Second)
-				_ = pgx.BeginFunc(ctx, pool, func(tx pgx.Tx) error {
+				err := pgx.BeginFunc(ctx, pool, func(tx pgx.Tx) error {
 					_, errOrder := tx.Exec(ctx, "INSERT INTO orders VALUES ($1)", order)
 					_, errJob := queue.InsertTx(ctx, tx, shipment{order}, &river.InsertOpts{Queue: servers[order%2].Name()})
 					return errors.Join(errOrder, errJob)
 				})
 				cancel()
+				hasOrdered = hasOrdered || err == nil
 			}
 		})
 		w.Faults(fault.Default())
