@@ -336,6 +336,8 @@ func TestMiniflux(t *testing.T) {
 	if _, err := initWithClone(t, Options{Dir: dir, Compose: "contrib/docker-compose/basic.yml"}); err != nil {
 		t.Fatal(err)
 	}
+	// Without this, a power loss in a migration leaves a transaction open, and the next start waits for its lock.
+	edit(t, dir, `postgres\.Options\{`, `${0}Settings: map[string]string{"idle_in_transaction_session_timeout": "5s"}, `)
 	passes(t, dir)
 	edit(t, dir, `(?s)(w\.Command\(.*?)\.\s+Ready\(`, "ready($1, ", `lastAnswered = sent`, "$0; answered++", `"testing"`, `"syscall"; $0`,
 		`Options{Duration`, "Options{Seeds: 30, Duration", `(?s)w\.Eventually\(.*?\n\t}\)`, "_, _ = lastAnswered, lastProblem", `\z`, contents(t, "testdata")["miniflux.txt"])
