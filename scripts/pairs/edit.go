@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"time"
@@ -31,8 +32,14 @@ func joinWorkspace(dir, root string) error {
 	if err != nil {
 		return err
 	}
-	work = []byte(strings.ReplaceAll(string(work), "./", filepath.ToSlash(root)+"/") + "\nuse .\n")
-	return os.WriteFile(filepath.Join(dir, "go.work"), work, 0o600)
+	path := filepath.Join(dir, "go.work")
+	if err := os.WriteFile(path, []byte(strings.ReplaceAll(string(work), "./", filepath.ToSlash(root)+"/")), 0o600); err != nil {
+		return err
+	}
+	use := exec.Command("go", "work", "use", ".") // this also raises the go line of an older commit
+	use.Dir, use.Env = dir, append(os.Environ(), "GOWORK="+path)
+	_, _, err = output(use)
+	return err
 }
 
 // editLoop changes a line of the program and takes the CPU time of go test. Ours runs one seed. Base
