@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"time"
@@ -19,7 +18,7 @@ func (b *bench) prepareEdits(j job) error {
 	err := errors.Join(
 		os.CopyFS(dir, os.DirFS(filepath.Join(b.w.Root, j.pkg))),
 		os.WriteFile(filepath.Join(dir, "go.mod"), []byte(goMod), 0o600),
-		joinWorkspace(dir, b.w.Root))
+		b.joinWorkspace(dir, b.w.Root))
 	if err != nil {
 		return err
 	}
@@ -27,7 +26,7 @@ func (b *bench) prepareEdits(j job) error {
 }
 
 // joinWorkspace gives the module in dir a go.work that has the modules of the repository at root.
-func joinWorkspace(dir, root string) error {
+func (b *bench) joinWorkspace(dir, root string) error {
 	work, err := os.ReadFile(filepath.Join(root, "go.work"))
 	if err != nil {
 		return err
@@ -36,9 +35,8 @@ func joinWorkspace(dir, root string) error {
 	if err := os.WriteFile(path, []byte(strings.ReplaceAll(string(work), "./", filepath.ToSlash(root)+"/")), 0o600); err != nil {
 		return err
 	}
-	use := exec.Command("go", "work", "use", ".") // this also raises the go line of an older commit
-	use.Dir, use.Env = dir, append(os.Environ(), "GOWORK="+path)
-	_, _, err = output(use)
+	// This command also raises the go line of an older commit.
+	_, _, err = output(b.command(dir, []string{"GOWORK=" + path}, "go", "work", "use", "."))
 	return err
 }
 

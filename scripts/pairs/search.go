@@ -21,7 +21,7 @@ func (b *bench) prepareSearch(j job) error {
 			}
 		}
 		dir := filepath.Join(b.dir, j.name, name)
-		if err := errors.Join(os.CopyFS(dir, os.DirFS(filepath.Join(b.w.Root, j.pkg))), joinWorkspace(dir, library.Root)); err != nil {
+		if err := errors.Join(os.CopyFS(dir, os.DirFS(filepath.Join(b.w.Root, j.pkg))), b.joinWorkspace(dir, library.Root)); err != nil {
 			return err
 		}
 	}

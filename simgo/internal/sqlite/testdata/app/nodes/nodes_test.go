@@ -128,7 +128,7 @@ func TestMemoryAndThreads(t *testing.T) {
 	for field, before := range early {
 		after := status(field)
 		t.Logf("%s: %v after 200 runs, %v after 2,000", field, before, after)
-		if after > 1.2*before+4 { // the runtime adds a thread or two to its five, and a leak would add hundreds
+		if after > 1.2*before+4 { // the runtime can add a few threads of its own
 			t.Fail()
 		}
 	}
