@@ -24,3 +24,6 @@ func mistake(mode, taken uint8) func(*Reduction) {
 
 // SharedState lists the packages of the standard library that each process has for itself.
 var SharedState = sharedState
+
+// IsProgramVariable reports whether each process has a variable for itself.
+var IsProgramVariable = isProgramVariable

@@ -213,6 +213,7 @@ func pointer(at uintptr) unsafe.Pointer { return *(*unsafe.Pointer)(unsafe.Point
 // Process.initializeLibrary sets those that need a value.
 var processVariables = map[string]bool{
 	"crypto/rand.Reader": true, "net.DefaultResolver": true, "os.Args": true, "os.Stderr": true, "os.Stdin": true, "os.Stdout": true,
+	"net/http/internal/http2.LocalAddrContextKey": true, "net/http/internal/http2.NoBody": true,
 	"os/user.cache": true, "runtime.simSettings": true, "runtime/pprof.profiles": true, "runtime/pprof.simProfile": true,
 	"syscall.origRlimitNofile": true, "syscall.SocketDisableIPv6": true, testingSymbol: true, "time.Local": true,
 }

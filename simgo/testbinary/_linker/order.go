@@ -183,6 +183,7 @@ var libraryVariables = [...]string{
 	"net/http.", "net/http/cookiejar.", "net/http/pprof.", "net/rpc.", "net/smtp.",
 	"image/gif.", "image/jpeg.", "image/png.", "net/http/httptest.", "testing/quick.", "testing/slogtest.", "uuid.",
 	"crypto/rand.Reader", "crypto/x509.once", "crypto/x509.systemRoots", "crypto/x509.fallbacksSet", "crypto/x509.useFallbackRoots",
+	"net/http/internal/http2.LocalAddrContextKey", "net/http/internal/http2.NoBody",
 	"net.DefaultResolver", "os.Args", "os.Std", "os/user.cache", "runtime.simSettings", "runtime/pprof.profiles", "runtime/pprof.simProfile",
 	"syscall.env", "syscall.origRlimitNofile", "syscall.SocketDisableIPv6", "time.Local",
 }
