@@ -9,6 +9,7 @@ import (
 
 	"github.com/hmdsefi/faultline/check/revision"
 	"github.com/hmdsefi/faultline/history"
+	"github.com/hmdsefi/faultline/internal/finding"
 )
 
 // This file judges the history of a [Stream].
@@ -285,7 +286,7 @@ func (f *feed) rivalOf(op *history.Operation, at int64) (later *history.Operatio
 	return later
 }
 
-const missedChange = "a subscriber misses a change"
+const missedChange = string(finding.SkippedChange)
 
 // judgeGap names the change at a position, and the change with which a chain has passed it. Stores keep their deletes
 // differently, so a delete that is missed has a harm of its own.
@@ -337,7 +338,7 @@ func (f *feed) awaited(c *chain) *history.Operation {
 
 // silence returns the verdict for a chain that has not got a write so far.
 func (f *feed) silence(c *chain, write *history.Operation) verdict {
-	const harm = "a subscriber falls silent"
+	const harm = string(finding.SilentSubscriber)
 	waited := (f.cluster.now() - f.cluster.quiet()).Round(time.Second)
 	err := contradiction{fmt.Sprintf("%s has not got this write", c.last.Process), valueOf(write), write, c.last}
 	return verdict{check: checkKeepsUp, harm: harm, err: fmt.Errorf("%s %v after the faults\n%w", harm, waited, err), ahead: open}

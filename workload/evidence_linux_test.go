@@ -13,6 +13,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"strings"
 	"sync"
 	"testing"
@@ -173,18 +174,25 @@ func TestDiary(t *testing.T) {
 // runDiary returns the output of TestDiary.
 func runDiary(t *testing.T, bugs string, env ...string) string {
 	t.Helper()
-	child := exec.Command(os.Args[0], "-test.v", "-test.run=^TestDiary$")
-	child.Env = append(child.Environ(), "DIARY_BUGS="+bugs, "FAULTLINE_ARTIFACTS="+t.TempDir(), "FAULTLINE_SHRINK=off",
+	return runFailingTest(t, "TestDiary", append(env, "DIARY_BUGS="+bugs)...)
+}
+
+// runFailingTest returns the output of a short search in another process.
+func runFailingTest(t *testing.T, name string, env ...string) string {
+	t.Helper()
+	child := exec.Command(os.Args[0], "-test.v", "-test.run=^"+name+"$")
+	child.Env = append(child.Environ(), "FAULTLINE_ARTIFACTS="+t.TempDir(), "FAULTLINE_SHRINK=off",
 		"FAULTLINE_BUDGET=100ms", "FAULTLINE_SITES=off", "FAULTLINE_PARALLEL=1")
 	child.Env = append(child.Env, env...)
 	output, _ := child.CombinedOutput() // it fails
 	return string(output)
 }
 
-// lineWith returns the place of the line of this file that ends with a comment, as a pattern.
+// lineWith returns the place of the line of the caller's file that ends with a comment, as a pattern.
 func lineWith(t *testing.T, comment string) string {
 	t.Helper()
-	const file = "evidence_linux_test.go"
+	_, file, _, _ := runtime.Caller(1)
+	file = filepath.Base(file)
 	text, err := os.ReadFile(file)
 	before, _, ok := strings.Cut(string(text), " // "+comment+"\n")
 	if err != nil || !ok {

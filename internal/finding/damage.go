@@ -31,6 +31,15 @@ const (
 	FailedCheck   Damage = "failed check"     // a check that the user has written fails
 )
 
+// The kinds of harm that a stream does to a subscriber.
+const (
+	SkippedChange    Damage = "a subscriber misses a change" // it gets a later change
+	SilentSubscriber Damage = "a subscriber falls silent"    // it gets no later change either
+)
+
+// isOfUndelivered reports whether a subscriber lacks a change. Which harm that does depends only on whether another change follows.
+func (d Damage) isOfUndelivered() bool { return d == SkippedChange || d == SilentSubscriber }
+
 // IsLike reports whether two failures do the same harm. A lost update is a kind of race condition,
 // and the order of the requests can decide which of the two a run shows.
 func (d Damage) IsLike(other Damage) bool {

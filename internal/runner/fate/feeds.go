@@ -3,6 +3,7 @@ package fate
 import (
 	"fmt"
 
+	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
@@ -51,6 +52,25 @@ func (w *wire) lastSendFor(call *run.Call) (_ send, ok bool) {
 		return send{}, false
 	}
 	return feed.last, true
+}
+
+// isOfSubscriber reports whether the violation is about what a subscriber has got, or still waits for.
+func (q *inquiry) isOfSubscriber() bool {
+	return q.Subscription != nil || q.Witness != nil && q.Witness.IsDelivery
+}
+
+// tellArrival tells how a value has reached the disk of a server that has not delivered it. A server has several ways to
+// take a change, and usually one of them fails to tell the subscribers. So the callers of that write matter.
+func (q *inquiry) tellArrival(v *value) {
+	server := q.wrong.from
+	written, _ := v.latest(server, q.wrong.moment, artifact.ValueWritten)
+	source := ""
+	if received, ok := v.latest(server, written.moment, artifact.ValueReceived); ok {
+		source = " from " + received.from
+	}
+	q.tell(written.moment, written.code, "%s wrote the value%s to %s", server, source, written.file)
+	q.mentionWithCallers(finding.Write, written.code)
+	q.Cause.Storer = placesOf(linesOf(written.code))
 }
 
 // judgeSilence finds the fate of a value for which a subscriber still waits at the end of the run.

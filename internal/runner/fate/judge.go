@@ -180,14 +180,23 @@ func (q *inquiry) judgeMissed(v *value) (state string) {
 	if fate == finding.Unreceived {
 		q.tellSilence()
 	}
-	// A server that has the value and is only late says nothing against the confirmation.
-	isLate := q.Damage == finding.Divergence || q.Subscription != nil || q.Damage == finding.StaleResponse && fate == finding.Withheld
-	if early := q.earlyConfirmation(v); early != "" && !isLate {
+	if early := q.earlyConfirmation(v); early != "" && q.mayBeLost(fate) {
 		fate, role, code = early, finding.Confirms, q.confirmed.code
 	}
 	q.Cause.Fate = fate
 	q.blame(role, code)
+	if isStored && q.isOfSubscriber() {
+		q.tellArrival(v)
+	}
 	return state
+}
+
+// mayBeLost reports whether an early confirmation can explain a missed value with some fate. A server that is only late says
+// nothing against the confirmation. Neither does one that has the value, and leaves it out of a read or a subscription.
+func (q *inquiry) mayBeLost(fate finding.Fate) bool {
+	isLate := q.Damage == finding.Divergence || q.Subscription != nil
+	isLeftOut := fate == finding.Withheld && (q.Damage == finding.StaleResponse || q.isOfSubscriber())
+	return !isLate && !isLeftOut
 }
 
 // judgeOutdated follows the value that a delete or a release should have removed. It returns what the server has had.

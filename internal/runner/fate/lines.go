@@ -76,7 +76,7 @@ func (q *inquiry) blame(role finding.Role, code *kernel.Code) {
 
 // locate makes the first line outside of helpers the line to look at. The lines around it follow.
 func (q *inquiry) locate(role finding.Role, code *kernel.Code, inHelpers int) {
-	for i, f := range code.Stack[:min(len(code.Stack), mostLines)] {
+	for i, f := range linesOf(code) {
 		switch {
 		case i < inHelpers:
 			q.Location.Via = append(q.Location.Via, lineOf(finding.Helps, f))
@@ -104,10 +104,18 @@ func (q *inquiry) identifyingLines(role finding.Role, code *kernel.Code) []kerne
 		return nil
 	case role != finding.Responds && role != finding.Confirms, q.Damage == finding.Outage:
 		return code.Stack[:1] // any request can lead to a removal or to a refusal
-	case role == finding.Responds && (q.Subscription != nil || q.Witness != nil && q.Witness.IsDelivery):
+	case role == finding.Responds && q.isOfSubscriber():
 		// One subscription sends from several lines, and it is chance which of them follows a gap.
 		outermost := code.Stack[len(code.Stack)-1]
 		return []kernel.Frame{{Function: outermost.Function, File: outermost.File}}
+	}
+	return linesOf(code)
+}
+
+// linesOf returns the lines of some code that count. The code may be nil.
+func linesOf(code *kernel.Code) []kernel.Frame {
+	if code == nil {
+		return nil
 	}
 	return code.Stack[:min(len(code.Stack), mostLines)]
 }
@@ -117,6 +125,14 @@ func (q *inquiry) mention(role finding.Role, code *kernel.Code) {
 	isKnown := func(l finding.Line) bool { return l.Place == placeOf(code) }
 	if placeOf(code) != "" && !slices.ContainsFunc(q.Location.Lines(), isKnown) {
 		q.Location.Via = append(q.Location.Via, lineOf(role, code.Stack[0]))
+	}
+}
+
+// mentionWithCallers is like [inquiry.mention], and adds the lines that have called that line. The code may be nil.
+func (q *inquiry) mentionWithCallers(role finding.Role, code *kernel.Code) {
+	for i := range linesOf(code) {
+		q.mention(role, &kernel.Code{Stack: code.Stack[i:]})
+		role = finding.Calls
 	}
 }
 
