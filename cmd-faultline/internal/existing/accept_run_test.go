@@ -153,6 +153,15 @@ func TestOrdinary(t *testing.T) {
 	if err != nil || !strings.Contains(string(out), "the lock is stale | needs kill") {
 		t.Errorf("go test does not pass over the failure (%v):\n%s\nafter\n%s", err, out, accepting)
 	}
+	const unmet = "has covered nothing"
+	if strings.Contains(string(out), unmet) {
+		t.Errorf("go test warns of an entry that has covered a failure:\n%s", out)
+	}
+	edit(t, filepath.Join(dir, "main.go"), `panic("the lock is stale")`, "")
+	out, err = exec.Command("go", "-C", dir, "test", "-vet=off").CombinedOutput()
+	if err != nil || !strings.Contains(string(out), unmet) {
+		t.Errorf("go test does not warn of the entry of a fixed bug (%v):\n%s", err, out)
+	}
 }
 
 const counterTest = `package counter

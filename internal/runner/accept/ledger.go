@@ -78,6 +78,17 @@ func (a *Ledger) Met() (signatures []string) {
 	return signatures
 }
 
+// Unmet returns a warning for each entry that has covered no failure.
+func (a *Ledger) Unmet() (warnings []string) {
+	for _, e := range a.entries {
+		if !e.isMet && e.line > 0 {
+			const format = "the entry at %s:%d has covered nothing; if its bug is fixed, delete that line, or it will hide the bug's return"
+			warnings = append(warnings, fmt.Sprintf(format, accepted.FileName, e.line))
+		}
+	}
+	return warnings
+}
+
 // Replaced returns the signatures of the entries that --accept must remove, because new entries take their place.
 func (a *Ledger) Replaced() (signatures []string) {
 	for _, e := range a.entries {

@@ -35,9 +35,9 @@ func (s *Summary) Alarms() (texts []string) {
 
 func (s *Summary) alarms() []artifact.Remark {
 	if s.NeedsExamples {
-		return s.remarksByCause(false)
+		return slices.Concat(s.remarksByCause(false), asRemarks(s.UnmetEntries))
 	}
-	return slices.Concat(asRemarks(s.idleParts()), s.remarksByCause(false), s.warningsOfSearches())
+	return slices.Concat(asRemarks(s.idleParts()), s.remarksByCause(false), s.warningsOfSearches(), asRemarks(s.UnmetEntries))
 }
 
 func (s *Summary) warningsOfSearches() []artifact.Remark {

@@ -37,6 +37,7 @@ type Summary struct {
 	Findings     []Finding
 	Unchecked    bool                // the test has no check
 	Unused       []string            // warnings of what the setup has and no fault uses
+	UnmetEntries []string            // warnings of accepted failures that have not occurred
 	Schedules    *protocol.Schedules // what an ordinary test has covered; nil for other tests and after a failure
 	Accounts     Accounts            // of the systematic searches
 	Lines        []string            // take the place of the line that counts the runs; may be empty

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"testing"
 	"time"
 
 	"github.com/hmdsefi/faultline/human"
@@ -72,6 +73,9 @@ func (k *Kind) Publish(end driver.Ending) {
 	if text := k.accepted.TooBroad(); text != "" && end.HasFailed {
 		s.T.Log("faultline: " + text)
 	}
+	if !end.HasFailed && k.hasMadeUsualRuns(end) && !protocol.SweepsReport() { // faultline test lists them itself
+		s.Summary.UnmetEntries = k.accepted.Unmet()
+	}
 	hasDefaultSize := s.HasDefaultSeeds && !s.IsEndless() && s.Env.OwnSeeds() && !s.Env.OnlySites()
 	if hasDefaultSize && !end.HasFailed && s.Summary.Finish == "" {
 		s.Summary.More = fmt.Sprintf("\n\t%sBUDGET=%s searches longer", env.Prefix, longerBudget(end.Claim.Budget))
@@ -81,6 +85,14 @@ func (k *Kind) Publish(end driver.Ending) {
 	}
 	s.Summary.Log(s.T, s.Options.RequireSometimes, s.Env)
 	k.reportAccepted()
+}
+
+// hasMadeUsualRuns reports whether this process has had all of the test's own seeds. Other seeds find other failures.
+func (k *Kind) hasMadeUsualRuns(end driver.Ending) bool {
+	set := k.Sweep.Env
+	hasOtherSeeds := !set.OwnSeeds() || set.BaseSeed != 0 || set.Explore
+	hasOnlySome := !end.IsWhole || set.Shards > 1 || set.OnlySites() || testing.Short() || k.Sweep.Test.SelectsSubtests()
+	return !hasOtherSeeds && !hasOnlySome
 }
 
 // longerBudget returns the budget that a pass suggests.
