@@ -41,10 +41,6 @@ func (c *cluster) addAudit() {
 	c.parts.IsBusy, c.parts.Unsettled = a.isAtWork, func() error { return a.verdict.err }
 	c.parts.OverdueSince = a.whenOverdue
 	c.parts.Violations = a.violations
-	caughtUp := func() {}
-	if len(c.servers) > 1 {
-		caughtUp = c.world.Reachable("a server has to catch up")
-	}
 	for _, name := range c.checks() {
 		c.parts.Checks.FinalAtAnyLength(name, func() error {
 			if a.whenOverdue() > 0 {
@@ -59,7 +55,7 @@ func (c *cluster) addAudit() {
 		})
 	}
 	c.parts.Checks.FinalAtAnyLength("the summary of the workload", func() error {
-		a.remark(caughtUp)
+		a.remark()
 		return nil
 	})
 }

@@ -48,8 +48,9 @@ type outages struct {
 	bursts       []int         // for each server, the writes that its burst client owes
 	probes       []int         // for each server, the rounds that its probing client owes
 
-	missed     []int // for each server, the writes that were confirmed since it went away
-	mostMissed int
+	missed      []int // for each server, the writes that were confirmed since it went away
+	mostMissed  int
+	noteCatchUp func() // tells the reports that some server has missed a write; nil with one server
 
 	firstCrash, lastRestart *history.Point                 // nil if no server has crashed, or restarted
 	breaks                  []uint64                       // the events of all crashes and restarts
@@ -66,6 +67,9 @@ func watchOutages(c *cluster) *outages {
 	o := &outages{cluster: c, draws: c.parts.Sim.Stream("workload"), lookedAt: -1, exits: map[*kernel.Node]time.Duration{}}
 	o.away, o.refuses, o.refusesReads = make([]bool, n), make([]bool, n), make([]bool, n)
 	o.bursts, o.probes, o.missed = make([]int, n), make([]int, n), make([]int, n)
+	if n > 1 {
+		o.noteCatchUp = c.world.Reachable("a server has to catch up")
+	}
 	for _, server := range c.servers {
 		server.Watch(o)
 	}
@@ -253,18 +257,27 @@ func (o *outages) noteWrite(f function, op result) {
 		return
 	}
 	o.confirmedAt = o.now()
-	for server, isAway := range o.away {
-		if isAway && server != at {
-			o.missed[server]++
-			o.mostMissed = max(o.mostMissed, o.missed[server])
-		}
-	}
+	o.countMissedWrite(at)
 	if o.hasWritten || op.Invoke.Time < o.began {
 		return
 	}
 	o.hasWritten, o.stirredAt = true, o.now()
 	o.bursts[at] += o.backlog
 	o.probeAll()
+}
+
+// countMissedWrite counts a write that one server has confirmed against all other servers that are away.
+func (o *outages) countMissedWrite(confirmer int) {
+	isFirst := o.mostMissed == 0
+	for server, isAway := range o.away {
+		if isAway && server != confirmer {
+			o.missed[server]++
+			o.mostMissed = max(o.mostMissed, o.missed[server])
+		}
+	}
+	if isFirst && o.mostMissed > 0 && o.noteCatchUp != nil {
+		o.noteCatchUp()
+	}
 }
 
 // isWriteOverdue reports whether writes have failed for half of the bound on progress. Clients may have slowed down so much that

@@ -9,10 +9,9 @@ import (
 )
 
 // remark tells the summary of the test what a passing run has shown, and what it has not.
-func (a *audit) remark(caughtUp func()) {
+func (a *audit) remark() {
 	add := a.parts.Programs.AddRemark
 	if missed := a.outages.mostMissed; missed > 0 {
-		caughtUp()
 		add(run.Remark{IsNote: true, Most: true, Times: missed, Text: "a server had to catch up; " +
 			"if the system has a snapshot threshold, lower it in the test to well below the number of writes that the server had missed"})
 	}
