@@ -315,7 +315,7 @@ func (e *Settings) set(short, value string) error {
 		e.Used = append(e.Used, Prefix+short+"="+value)
 		return nil
 	}
-	e.Warnings = append(e.Warnings, fmt.Sprintf("%s%s is not known and has no effect; did you mean %s%s?", Prefix, short, Prefix, e.closestName(short)))
+	e.Warnings = append(e.Warnings, fmt.Sprintf("%s%s is not known and has no effect; %s", Prefix, short, e.hintFor(short)))
 	return nil
 }
 
@@ -360,15 +360,15 @@ func (e *Settings) OwnSeeds() bool {
 		e.ShrinkDir == "" && e.CoverageMerge == ""
 }
 
-// closestName returns the known name with the smallest edit distance.
-func (e *Settings) closestName(name string) string {
-	best, least := "", 1<<30
+// hintFor suggests the known name that is closest to an unknown name, unless more than half of the letters differ.
+func (e *Settings) hintFor(name string) string {
+	hint, least := "docs/reference/environment.md lists the variables", len(name)/2+1
 	for _, s := range e.variables() {
 		if d := editDistance(name, s.name); d < least {
-			best, least = s.name, d
+			hint, least = "did you mean "+Prefix+s.name+"?", d
 		}
 	}
-	return best
+	return hint
 }
 
 func editDistance(a, b string) int {

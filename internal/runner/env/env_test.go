@@ -97,13 +97,14 @@ func TestSeedListFiles(t *testing.T) {
 }
 
 func TestEnvironmentWarns(t *testing.T) {
-	e, err := Read([]string{"FAULTLINE_SEDE=1", "FAULTLINE_CHECK_DETERMINISTIC=1"})
+	e, err := Read([]string{"FAULTLINE_SEDE=1", "FAULTLINE_CHECK_DETERMINISTIC=1", "FAULTLINE_WORKERS=1"})
 	if err != nil {
 		t.Fatal(err)
 	}
 	want := []string{
 		"FAULTLINE_CHECK_DETERMINISTIC is not known and has no effect; did you mean FAULTLINE_CHECK_DETERMINISM?",
 		"FAULTLINE_SEDE is not known and has no effect; did you mean FAULTLINE_SEED?",
+		"FAULTLINE_WORKERS is not known and has no effect; docs/reference/environment.md lists the variables",
 	}
 	if !reflect.DeepEqual(e.Warnings, want) {
 		t.Errorf("warnings %q, want %q", e.Warnings, want)
