@@ -68,7 +68,7 @@ func (s *Sites) String() string {
 		text += fmt.Sprintf(", %d whose fault did not fire", s.Missed)
 	}
 	if s.Left > 0 {
-		text += "; " + human.Plural(s.Left, "run") + " left to make"
+		text += fmt.Sprintf(", %d more to make", s.Left)
 	}
 	return text
 }
