@@ -49,10 +49,22 @@ func (r request) readPage(c Call, after string) ([]string, error) {
 		}
 	}
 	members, err := r.valuesIn(c, x, layout.List, "", isRight)
-	// The names of a JSON object lose their order when they are decoded, and the last member is the cursor.
-	asName := func(member string) int { return strings.Index(x.body, member+`":`) }
-	slices.SortStableFunc(members, func(a, b string) int { return asName(a) - asName(b) })
+	sortLikeNames(members, x.body)
 	return members, err
+}
+
+// sortLikeNames gives members the order that they have in a body, if they are the names of a JSON object. Decoding loses
+// that order, and the last member is the cursor.
+func sortLikeNames(members []string, body string) {
+	positionOf := func(member string) int { return strings.Index(body, member+`":`) }
+	if len(members) == 0 || positionOf(members[0]) < 0 {
+		return
+	}
+	positions := make(map[string]int, len(members))
+	for _, member := range members {
+		positions[member] = positionOf(member)
+	}
+	slices.SortStableFunc(members, func(a, b string) int { return positions[a] - positions[b] })
 }
 
 var anyMember = regexp.MustCompile(memberPrefix + `-c\d+(?:-\d+)+` + valueEnd)
