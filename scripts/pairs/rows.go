@@ -147,6 +147,7 @@ var rows = []row{
 	{"nats-variables", nats, inVariables, 0.06, 0.01, "NATS: the same"},
 	{"http-request", programs("http-request", together, "5x", 5), cpuTime, ofBaseline, 0.5, "CPU per HTTP request / plain synctest, same load"},
 	{"http-seed", programs("http-seed", together, "100x", 7), cpuTime, ofBaseline, 3, "CPU per seed of 3 HTTP servers and 3 clients with files / the same system on callbacks"},
+	{"json-encoding", programs("json-encoding", together, "3x", 3), cpuTime, 1.55, 1.15, "CPU of json.Marshal on a node / outside of a simulation"},
 	{"schedules", programs("schedules", together, "3x", 3), cpuTime, 29, 2.9, "CPU per random schedule of a test with two goroutines / per run of synctest.Test"},
 	{"equal-load", programs("equal-load", apart, "1x", 3), cpuTime, ofBaseline, 1.1, "CPU per event with 500 nodes / with 50, at equal load"},
 	{"long-cpu", longRun, cpuTime, 11, 10, "CPU of 1,000 virtual seconds / of 100"},

@@ -121,6 +121,7 @@ func BenchmarkPair(b *testing.B) {
 		b.Run("ours", func(b *testing.B) { measure(b, simulated) })
 		b.Run("base", func(b *testing.B) { measure(b, bubble) })
 	})
+	b.Run("json-encoding", jsonEncoding)
 	b.Run("schedules", schedules)
 	b.Run("equal-load/ours", mesh{nodes: 500, duration: 20 * time.Second}.perEvent)
 	b.Run("equal-load/base", mesh{nodes: 50, duration: 20 * time.Second, extraClients: 9}.perEvent)

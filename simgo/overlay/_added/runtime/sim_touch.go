@@ -71,8 +71,10 @@ func simTouch(object unsafe.Pointer, pc uintptr, writes bool) (again bool) {
 			simMayPoll()
 			return simOnlyVisit(object, pc, writes)
 		}
-		simMayPollIn(gp, s.role)
-		simInLibraryCall(gp)
+		if !s.inMap {
+			simMayPollIn(gp, s.role)
+			simInLibraryCall(gp)
+		}
 	}
 	return false
 }
