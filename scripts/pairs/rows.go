@@ -64,7 +64,7 @@ const reported = -1
 // the baseline commit, measured in the same run.
 const (
 	ofBaseline     = -2
-	baseline       = "68c72da2"
+	baseline       = "50d4614a"
 	baselineMargin = 1.1
 )
 
