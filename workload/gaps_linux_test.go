@@ -6,6 +6,7 @@ import (
 	"io"
 	"net/http"
 	"os"
+	"path/filepath"
 	"regexp"
 	"strconv"
 	"sync"
@@ -123,13 +124,20 @@ func TestMirror(t *testing.T) {
 func TestUndeliveredChangeNamesItsWrite(t *testing.T) {
 	skipIfShort(t)
 	faultline.ContinueSimulated(t)
-	output := runFailingTest(t, "TestMirror", "MIRROR=1", "FAULTLINE_BUDGET=2s")
+	root := t.TempDir()
+	output := runFailingTest(t, "TestMirror", "MIRROR=1", "FAULTLINE_BUDGET=2s", "FAULTLINE_ARTIFACTS="+root)
+	reports, _ := filepath.Glob(filepath.Join(root, "*", "*", "*", "report.txt"))
+	for _, path := range reports {
+		text, _ := os.ReadFile(path) // a report that is missing lacks the last pattern
+		output += string(text)
+	}
 	for _, pattern := range []string{
 		`TestMirror: 1 finding `,
 		`a subscriber misses a change: the server has it`,
 		`a subscriber falls silent: the server has it`,
 		`n2 wrote the value from n1 to changes \(` + lineWith(t, "stores"),
 		lineWith(t, "catches up") + ` +caller`,
+		`"a server has to catch up" was true 1 time`,
 	} {
 		if !regexp.MustCompile(pattern).MatchString(output) {
 			t.Errorf("the output lacks %s", pattern)

@@ -50,7 +50,7 @@ type outages struct {
 
 	missed      []int // for each server, the writes that were confirmed since it went away
 	mostMissed  int
-	noteCatchUp func() // tells the reports that some server has missed a write; nil with one server
+	noteCatchUp func() // tells the reports that some server has missed a write; nil for a single server, which misses none
 
 	firstCrash, lastRestart *history.Point                 // nil if no server has crashed, or restarted
 	breaks                  []uint64                       // the events of all crashes and restarts
@@ -275,7 +275,7 @@ func (o *outages) countMissedWrite(confirmer int) {
 			o.mostMissed = max(o.mostMissed, o.missed[server])
 		}
 	}
-	if isFirst && o.mostMissed > 0 && o.noteCatchUp != nil {
+	if isFirst && o.mostMissed > 0 {
 		o.noteCatchUp()
 	}
 }

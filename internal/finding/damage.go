@@ -37,8 +37,8 @@ const (
 	SilentSubscriber Damage = "a subscriber falls silent"    // it gets no later change either
 )
 
-// isOfUndelivered reports whether a subscriber lacks a change. Which harm that does depends only on whether another change follows.
-func (d Damage) isOfUndelivered() bool { return d == SkippedChange || d == SilentSubscriber }
+// isUndelivered reports whether a subscriber lacks a change. That shows as a gap if another change follows, and as silence otherwise.
+func (d Damage) isUndelivered() bool { return d == SkippedChange || d == SilentSubscriber }
 
 // IsLike reports whether two failures do the same harm. A lost update is a kind of race condition,
 // and the order of the requests can decide which of the two a run shows.

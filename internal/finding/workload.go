@@ -63,7 +63,7 @@ type WorkloadCause struct {
 	Callers      string // is like Function, but goes on beyond the handler; may be empty
 	Place        string // tells that line from others, such as "reply.go:18 < main.go:85"; may be empty
 	Response     string // likewise for the wrong response
-	Storer       string // likewise for the write of a change that the server has not delivered
+	StoredAt     string // likewise for the write of a change that the server has not delivered
 	Refused      string // the operation that has got the error of an outage, such as "get"; may be empty
 	Damaged      string // a file that a power loss has damaged, if a library panics at the next start
 	AfterRestart bool   // the server has restarted since the write
@@ -143,7 +143,7 @@ func (c WorkloadCause) mayBeLoss() bool {
 // can a response without a line.
 func (c WorkloadCause) Joins(other WorkloadCause) bool {
 	isOneLoss := c.Damage == LostWrite && other.mayBeLoss() || other.Damage == LostWrite && c.mayBeLoss()
-	isOneGap := c.Damage.isOfUndelivered() && other.Damage.isOfUndelivered() && shared(c.Storer, other.Storer)
+	isOneGap := c.Damage.isUndelivered() && other.Damage.isUndelivered() && shared(c.StoredAt, other.StoredAt)
 	hasOneHarm := c.Damage == other.Damage || c.Fate.isOfWrite() || isOneLoss || isOneGap
 	switch {
 	case shared(c.Damaged, other.Damaged): // a library has many checks for one damaged file

@@ -11,7 +11,7 @@ func TestWhichFailuresOfWorkloadsJoin(t *testing.T) {
 	count := WorkloadCause{Workload: "Counter", Damage: LostWrite, Fate: Unobserved, Place: "main.go:85"}
 	outage := WorkloadCause{Fate: Refusing, Detail: "no leader", Complaints: NewComplaints([]string{"bad term", "retrying"})}
 	refusal := WorkloadCause{Fate: Refusing, Detail: "no leader", Refused: "get", Place: "main.go:80"}
-	gap := WorkloadCause{Workload: "Stream", Damage: SkippedChange, Fate: Withheld, Place: "watch.go", Storer: "store.go:68"}
+	gap := WorkloadCause{Workload: "Stream", Damage: SkippedChange, Fate: Withheld, Place: "watch.go", StoredAt: "store.go:68"}
 	complains := func(messages ...string) func(*WorkloadCause) {
 		return func(c *WorkloadCause) { c.Complaints = NewComplaints(messages) }
 	}
@@ -30,7 +30,7 @@ func TestWhichFailuresOfWorkloadsJoin(t *testing.T) {
 		{"another harm of an early confirmation", early, func(c *WorkloadCause) { c.Damage, c.Place = StaleResponse, "main.go:71" }, true},
 		{"an early confirmation elsewhere", early, func(c *WorkloadCause) { c.Workload, c.Place = "Log", "main.go:71" }, false},
 		{"silence after the same write", gap, func(c *WorkloadCause) { c.Damage = SilentSubscriber }, true},
-		{"silence after another write", gap, func(c *WorkloadCause) { c.Damage, c.Storer = SilentSubscriber, "store.go:90" }, false},
+		{"silence after another write", gap, func(c *WorkloadCause) { c.Damage, c.StoredAt = SilentSubscriber, "store.go:90" }, false},
 		{"another workload without values", count, func(c *WorkloadCause) { c.Workload = "Keys" }, false},
 		{"another panic for one file", WorkloadCause{Fate: Panicking, Damaged: "raft.db"}, func(c *WorkloadCause) { c.Detail = "bad page" }, true},
 		{"another error", WorkloadCause{Fate: Refusing, Detail: "draining"}, func(c *WorkloadCause) { c.Detail = "no identity" }, false},

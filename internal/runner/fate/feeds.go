@@ -59,9 +59,9 @@ func (q *inquiry) isOfSubscriber() bool {
 	return q.Subscription != nil || q.Witness != nil && q.Witness.IsDelivery
 }
 
-// tellArrival tells how a value has reached the disk of a server that has not delivered it. A server has several ways to
-// take a change, and usually one of them fails to tell the subscribers. So the callers of that write matter.
-func (q *inquiry) tellArrival(v *value) {
+// judgeUndelivered finds the write that has stored a value on a server that has not delivered it. Changes can reach that write
+// on several paths, and one path may not notify the subscribers. So the callers of the write matter too.
+func (q *inquiry) judgeUndelivered(v *value) {
 	server := q.wrong.from
 	written, _ := v.latest(server, q.wrong.moment, artifact.ValueWritten)
 	source := ""
@@ -70,7 +70,7 @@ func (q *inquiry) tellArrival(v *value) {
 	}
 	q.tell(written.moment, written.code, "%s wrote the value%s to %s", server, source, written.file)
 	q.mentionWithCallers(finding.Write, written.code)
-	q.Cause.Storer = placesOf(linesOf(written.code))
+	q.Cause.StoredAt = placesOf(linesOf(written.code))
 }
 
 // judgeSilence finds the fate of a value for which a subscriber still waits at the end of the run.

@@ -186,7 +186,7 @@ func (q *inquiry) judgeMissed(v *value) (state string) {
 	q.Cause.Fate = fate
 	q.blame(role, code)
 	if isStored && q.isOfSubscriber() {
-		q.tellArrival(v)
+		q.judgeUndelivered(v)
 	}
 	return state
 }
