@@ -18,7 +18,7 @@ import (
 )
 
 // Lock is a lock or a lease that is free at first. Each attempt to acquire it has a new owner, whose name consists of
-// letters, digits and hyphens. Any client may release it for that owner.
+// letters, digits and hyphens. Any client may release it for that owner. Some owners hold it for a whole outage.
 //
 // No two owners may hold it at once, so the level [Eventual] does not apply. At the level [StaleReads], Holder may be stale.
 type Lock struct {
@@ -132,7 +132,7 @@ func (l *lock) random(r *rand.Rand, id string) operation {
 // have never held it, because each acquire with an unknown outcome can block the lock.
 // While an owner keeps its lease, such releases show that the system makes progress.
 func (l *lock) write(r *rand.Rand, id string, isBulk bool) operation {
-	switch isKept := l.keeps(l.holder); {
+	switch isKept := l.keeps(l.holder) || l.holder != "" && l.cluster.outages.keepsLock(); {
 	case isBulk, isKept && r.IntN(2) == 0:
 		return l.release(unique(ownerPrefix, id))
 	case isKept:

@@ -215,6 +215,12 @@ func (o *outages) beginPeriod(isFirst bool) {
 	}
 }
 
+// keepsLock reports whether the owner of a lock keeps it for the current period, so that its hold outlasts a failover or a restart.
+// That is so in half of the periods after the first. o is nil in the rehearsal.
+func (o *outages) keepsLock() bool {
+	return o != nil && o.period > 1 && o.now() < o.quiet() && o.parts.Sim.Again(o.draws.Derive("lock")).Below(o.period, 2) == 0
+}
+
 // endSilence lets the clients go back to work.
 func (o *outages) endSilence() {
 	if o.isSilent && o.hasWritten {
