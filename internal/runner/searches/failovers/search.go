@@ -62,6 +62,8 @@ type strategy struct {
 
 	round  search.Round       // of the batch's probes; the cases of the first batch have their own
 	queued map[Situation]bool // in this pass through the table
+
+	hasFollowedStall bool // see [strategy.learnProbe]
 }
 
 func newStrategy(settings search.Settings, first int) search.Foreseeing {
@@ -167,7 +169,7 @@ func (s *strategy) Learn(o *search.Outcome) {
 	s.order++
 	seen := search.Observed[Observation](o)
 	s.coverage.hasAccepted = s.coverage.hasAccepted || o.IsAccepted
-	if s.needsBase || s.isProbing {
+	if s.needsBase || s.queue[0].IsProbe {
 		s.costs.preparing += o.Work
 	}
 	if s.needsBase {
@@ -180,13 +182,25 @@ func (s *strategy) Learn(o *search.Outcome) {
 	s.costs.add(s.table, c, o.Work)
 	switch {
 	case seen == nil: // the run has hung
-	case s.isProbing:
-		s.table.LearnProbe(c, seen)
+	case c.IsProbe:
+		s.learnProbe(c, seen)
 	case c.Situation.Moment == AtSync && !seen.Fired && !o.Failed:
 		// This server may keep nothing on a disk. The next pass tries again.
 		s.queue = slices.DeleteFunc(s.queue, func(later Case) bool {
 			return later.Victim == c.Victim && later.Situation.Moment == AtSync
 		})
+	}
+}
+
+// learnProbe takes a probe. A stall is a likely bug, but only an outage of minutes can show that. So that outage comes next, once.
+func (s *strategy) learnProbe(probe Case, seen *Observation) {
+	s.table.LearnProbe(probe, seen)
+	if !seen.IsStalled || s.hasFollowedStall {
+		return
+	}
+	if long, ok := s.table.longFormOf(probe); ok {
+		s.queue = slices.Insert(s.queue, 0, long)
+		s.queued[long.Situation], s.hasFollowedStall = true, true
 	}
 }
 

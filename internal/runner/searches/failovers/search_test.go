@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/search"
 )
 
@@ -85,6 +87,37 @@ func TestAcceptedRunDoesNotCountAsFailed(t *testing.T) {
 			if a := s.coverage.account(); strings.Contains(a.Result, "failed") == isAccepted || len(a.Warnings) > 0 {
 				t.Errorf("after %d passes and a failure (accepted: %v), the summary has %q and %q", passes, isAccepted, a.Result, a.Warnings)
 			}
+		}
+	}
+}
+
+func TestLongOutageFollowsTheFirstStall(t *testing.T) {
+	for name, c := range map[string]struct {
+		edit      func(*run.Cluster)
+		isStalled bool
+		want      []string // the takedowns after the run without faults
+	}{
+		"a stall":             {func(*run.Cluster) {}, true, []string{"pause", "long-pause", "pause", "pause", "cut"}},
+		"a takeover":          {func(*run.Cluster) {}, false, []string{"pause", "pause", "pause", "cut"}},
+		"no promise":          {func(c *run.Cluster) { c.MayStall = true }, true, []string{"pause", "pause", "pause", "cut"}},
+		"a server of its own": {func(c *run.Cluster) { c.Kinds = [][]string{{"n1"}} }, true, []string{"pause", "pause", "long-pause", "pause"}},
+	} {
+		system := cluster(0)
+		long := system.Allowed[1]
+		long.IsLong, long.For = true, fault.Span{Min: time.Minute, Max: time.Minute}
+		system.Allowed = append(system.Allowed, long)
+		c.edit(&system)
+		seen := &Observation{Cluster: &system, Takedowns: takedownsIn(system.Allowed, ways), Fired: true, IsStalled: c.isStalled}
+		s := newStrategy(search.Settings{Seed: func(int) artifact.Run { return artifact.Run{} }}, 0)
+		var got []string
+		for len(got) < len(c.want) {
+			for _, outage := range s.Next(0).Experiment.(*Run).Outages {
+				got = append(got, outage.Takedown)
+			}
+			s.Learn(&search.Outcome{Observation: search.Observation{Value: seen}})
+		}
+		if !slices.Equal(got, c.want) {
+			t.Errorf("%s: the runs have %v, want %v", name, got, c.want)
 		}
 	}
 }

@@ -210,6 +210,19 @@ func (t *Table) longCases(d Takedown, offset int) (cases []Case) {
 	return cases
 }
 
+// longFormOf returns the case that repeats a probe for minutes. ok is false if the test allows no such outage, or if nobody
+// has to replace the victim.
+func (t *Table) longFormOf(probe Case) (long Case, ok bool) {
+	isAlone := slices.ContainsFunc(t.cluster.Kinds, func(kind []string) bool { return slices.Equal(kind, []string{probe.Victim}) })
+	i := indexOf(t.takedowns, longPrefix+probe.Situation.Takedown, probe.Victim)
+	if i < 0 || !t.cluster.CanResize || t.cluster.MayStall || isAlone {
+		return Case{}, false
+	}
+	long = t.longCases(t.takedowns[i], 0)[0]
+	long.IsFirst = true
+	return long, true
+}
+
 // Reorderings returns the cases that are worth repeating with other orders of goroutines. A server that resumes after
 // a takeover finds its timers, its requests and the news of its successor all at once. These cases aim their stalls at that moment.
 func (t *Table) Reorderings() (cases []Case) {

@@ -204,11 +204,14 @@ func bridge(servers []string, victim string, longest time.Duration) (_ fault.Fau
 	return fault.Fault{Kind: fault.Partition, Target: fault.Target{Nodes: sides[:half]}, Peers: sides[half:], For: longest}, half > 0
 }
 
+// longPrefix begins the name of a takedown that lasts for minutes.
+const longPrefix = "long-"
+
 // nameOf returns the name of a takedown. A profile can be the name of a version, so its other characters are escaped.
 func (w way) nameOf(a fault.Allowance, profile string) string {
 	name := w.name
 	if a.IsLong {
-		name = "long-" + name
+		name = longPrefix + name
 	}
 	if !w.eachProfile || profile == "" {
 		return name
