@@ -45,6 +45,9 @@ func Add(w *faultline.World, opt Options, workloads ...Workload) {
 		w.Sim().Misuse(fmt.Errorf("workload: %w", err))
 		return
 	}
+	if len(c.sizables()) > 0 {
+		c.outline += " with large values"
+	}
 	first, isRehearsal := c.parts.Rehearsal(c.outline)
 	c.traffic = watchTraffic(c.parts.Machines.Net, slices.Concat(c.servers, c.roster.spares))
 	c.lessons, _ = first.Lessons.(*lessons)

@@ -79,10 +79,8 @@ func (r *rehearsal) run(phase time.Duration) error {
 	if err := r.tryMembers(); err != nil {
 		return err
 	}
-	for _, o := range r.objects {
-		if large, ok := o.(sizable); ok {
-			r.trySizes(large)
-		}
+	for _, o := range r.sizables() {
+		r.trySizes(o)
 	}
 	return r.tryPowerLoss()
 }

@@ -104,6 +104,16 @@ type sizable interface {
 	shows(r *rehearsal, write operation) bool
 }
 
+// sizables returns the objects that get large values in this run. A small seed has none.
+func (c *cluster) sizables() (objects []sizable) {
+	for _, o := range c.objects {
+		if large, ok := o.(sizable); ok && !c.parts.Plan.IsSmall {
+			objects = append(objects, large)
+		}
+	}
+	return objects
+}
+
 // capacity is what the first run has shown of an object.
 type capacity struct {
 	largest int // value
@@ -186,9 +196,9 @@ func (c *cluster) bulkID(o sizable, id string) string {
 func (c *cluster) addLargeWriter() {
 	const oneInPeriods = 24
 	var objects []sizable
-	for _, o := range c.objects {
-		if large, ok := o.(sizable); ok && c.remarkOnSize(large) > 0 {
-			objects = append(objects, large)
+	for _, o := range c.sizables() {
+		if c.remarkOnSize(o) > 0 {
+			objects = append(objects, o)
 		}
 	}
 	if len(objects) == 0 {

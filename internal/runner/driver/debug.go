@@ -34,7 +34,7 @@ func (s *Sweep) debug(request protocol.DebugRequest) (unavailable *run.SkipError
 	if r.Debugger, err = stops.New(request, a, os.Stderr); err != nil {
 		s.T.Fatalf("faultline: %v", err)
 	}
-	x := s.runner.try(s.T, r, false)
+	x := s.runner.try(s.T, r)
 	if skip := skipErrorOf(x); skip != nil {
 		return skip
 	}

@@ -61,7 +61,7 @@ func (w *worker) saveTrace(t *testing.T, of artifact.Run, name string) (err erro
 	defer func() { err = errors.Join(err, file.Close()) }()
 	r := w.recipe(w.runner.resolve(t, job{run: of}))
 	r.Level, r.Contents = kernel.LevelFull, true
-	x := w.runner.try(t, r, false)
+	x := w.runner.try(t, r)
 	if x.System == nil {
 		return errors.New("the run has not ended")
 	}

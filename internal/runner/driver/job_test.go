@@ -3,6 +3,7 @@ package driver
 import (
 	"testing"
 
+	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 )
 
@@ -21,3 +22,17 @@ func TestSeedsAreTheTestsOwn(t *testing.T) {
 }
 
 const firstSeedOfTestKV = "0xfa7410da1c97dd1d"
+
+func TestSmallSeedCanBeSelected(t *testing.T) {
+	first := artifact.Run{Seed: 0x5a11000000000001}
+	for expression, want := range map[string]int{
+		`^seed=0x5a11000000000002$`:            1,
+		`^seed=0x5a11000000000001$`:            0, // the list of seeds has it
+		`^seed=0x1a11000000000002$`:            0, // likewise
+		`seed=0x5a11000000000002:failover.0.0`: 0, // its search makes it
+	} {
+		if got, err := selectedRuns([]string{expression}, first); len(got) != want || err != nil {
+			t.Errorf("%s selects %d runs (%v), want %d", expression, len(got), err, want)
+		}
+	}
+}

@@ -35,6 +35,7 @@ type Policy struct {
 	Searches       search.List // read the names of the test's systematic runs
 	Failures       Telling
 	IsFurtherSweep bool // the test has had a sweep before
+	BeginsSmall    bool // the first seed is small if the searches follow it, see [run.IsSmall]
 
 	Shares     int       // how many tests share the processors; 0 means 1
 	References run.Cache // is shared with the workers; may be nil

@@ -50,7 +50,7 @@ func (s *Sweep) checkWorkerHash() bool {
 	s.workers.close() // what follows needs the processors
 	return s.T.Run("first seed in another process", func(t *testing.T) {
 		r := s.recipe(s.lead.job)
-		x := s.runner.try(t, r, false)
+		x := s.runner.try(t, r)
 		if x.Failure == nil {
 			s.runner.disagree(t, r, x, v)
 		}

@@ -135,7 +135,7 @@ func (l *loop) attempt(t *testing.T, r *search.Run) *attempt {
 	l.sweep.hasBatches = l.sweep.hasBatches || l.policy.Searches.HasEndless(a.outcome.Fitting)
 	l.Summary.Longest = max(l.Summary.Longest, a.took)
 	if l.isWatched(r) {
-		l.search.Watchdog.charge(cpu, l.sweep.runs)
+		l.search.Watchdog.charge(r, cpu, l.sweep.runs)
 		l.showProgress()
 	}
 	return a
@@ -168,7 +168,10 @@ func (l *loop) runJob(t *testing.T, r *search.Run, a *attempt, j job, patience t
 	a.recipe.Goroutines = l.Summary.Runs == 0 && !l.sweep.onlyFinds
 	config := surveying(r, a.recipe)
 	config.Silent, config.Patience = a.job.nearPin, patience
-	a.run = l.runner.try(t, config, l.runsTwice(r, a.job))
+	a.run = l.runner.try(t, config)
+	if l.runsTwice(r, a.run) {
+		a.run = l.runner.repeat(t, config, a.run)
+	}
 	a.outcome = search.OutcomeOf(r, a.run)
 	a.outcome.Fitting = l.policy.Searches.Fitting(r, a.run)
 	if made := a.run.Replaced; made != nil { // reports and replays are about that run
@@ -208,9 +211,13 @@ func surveying(r *search.Run, c run.Config) run.Config {
 	return c
 }
 
-// runsTwice reports whether a job that passes runs again, to check that the test is deterministic.
-func (l *loop) runsTwice(r *search.Run, j job) bool {
-	return l.Env.Rerun == env.RerunAll || l.Env.Rerun == env.RerunFirst && j.leadSeed && !r.Heavy
+// runsTwice reports whether a run that has ended with x is made again, to check that the test is deterministic.
+func (l *loop) runsTwice(r *search.Run, x *run.Result) bool {
+	if x.Failure != nil || x.SetupErr != nil {
+		return false
+	}
+	checksOwnSeeds := l.Env.Rerun == env.RerunFirst && l.sweep.jobs.whole && !l.sweep.onlyFinds
+	return l.Env.Rerun == env.RerunAll || checksOwnSeeds && r.RunsTwice(x)
 }
 
 // runEnumerated makes an enumerated run. If the run fails, its job becomes an ordinary replay.

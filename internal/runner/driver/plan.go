@@ -15,6 +15,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/pins"
 	"github.com/hmdsefi/faultline/internal/runner/report"
+	"github.com/hmdsefi/faultline/internal/runner/run"
 )
 
 // planner decides before the first run which jobs a test has.
@@ -153,12 +154,19 @@ func (p *planner) listJobs() (jobs, error) {
 	if e.From != nil {
 		first += *e.From
 	}
-	selected, err := selectedRuns(p.Test.SelectedSubtests())
+	enumerates := p.policy.Runs == SeedsAndSearches && first == 0 && e.From == nil
+	seedAt := func(i int) artifact.Run {
+		seed := from.At(uint64(first + i*every))
+		if i == 0 && enumerates && p.policy.BeginsSmall {
+			seed = run.Small(seed)
+		}
+		return artifact.Run{Seed: seed}
+	}
+	selected, err := selectedRuns(p.Test.SelectedSubtests(), seedAt(0))
 	if err != nil {
 		return jobs{}, err
 	}
 	pinned = append(pinned, selected...)
-	enumerates := p.policy.Runs == SeedsAndSearches && first == 0 && e.From == nil
 	if len(pinned) == 0 && !enumerates {
 		p.skipEmpty(count, p.Options.Seeds)
 	}
@@ -169,7 +177,7 @@ func (p *planner) listJobs() (jobs, error) {
 		enumerates: enumerates,
 		baseSeed:   base,
 		orphans:    orphans,
-		run:        func(i int) artifact.Run { return artifact.Run{Seed: from.At(uint64(first + i*every))} },
+		run:        seedAt,
 	}, nil
 }
 
@@ -183,17 +191,18 @@ func (p *planner) skipEmpty(count, of int) {
 // exploreBase returns a base seed that is new each time.
 func exploreBase() uint64 { return uint64(time.Now().UnixNano()) | 1 }
 
-// guidedSubtest is the name of a guided run's subtest.
-var guidedSubtest = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`seed=(0x[0-9a-f]{16}(?:@[0-9a-zµ.]+\+0x[0-9a-f]{16})+)`)
+// unlistedSubtest is the name of the subtest of a guided run, or of a small seed.
+var unlistedSubtest = sync.OnceValue(func() *regexp.Regexp {
+	const guided = `0x[0-9a-f]{16}(?:@[0-9a-zµ.]+\+0x[0-9a-f]{16})+`
+	return regexp.MustCompile(fmt.Sprintf(`seed=(%s|%#x[0-9a-f]{12})(?:[^:]|$)`, guided, run.SmallPrefix))
 })
 
-// selectedRuns makes the jobs of the guided runs that go test -run names among the subtests,
-// as editors do to run a failure again. No list of seeds has them.
-func selectedRuns(expressions []string) ([]job, error) {
+// selectedRuns makes the jobs of the guided runs and the small seeds that go test -run names among the subtests,
+// as editors do to run a failure again. No list of seeds has them, unless they are its first seed.
+func selectedRuns(expressions []string, first artifact.Run) ([]job, error) {
 	var selected []job
 	for _, expr := range expressions {
-		for _, found := range guidedSubtest().FindAllStringSubmatch(strings.NewReplacer(`\Q`, "", `\E`, "", `\`, "").Replace(expr), -1) {
+		for _, found := range unlistedSubtest().FindAllStringSubmatch(strings.NewReplacer(`\Q`, "", `\E`, "", `\`, "").Replace(expr), -1) {
 			r, err := artifact.ParseRun(found[1])
 			if err != nil {
 				return nil, fmt.Errorf("faultline: -run: %w", err)
@@ -202,7 +211,9 @@ func selectedRuns(expressions []string) ([]job, error) {
 			if ok, err := regexp.MatchString(expr, j.name); !ok || err != nil {
 				return nil, fmt.Errorf("faultline: -run names %s, but + and . mean something else there; set %sSEED=%s instead", j.name, env.Prefix, human.ShellQuote(r.String()))
 			}
-			selected = append(selected, j)
+			if r.String() != first.String() {
+				selected = append(selected, j)
+			}
 		}
 	}
 	return selected, nil

@@ -214,7 +214,7 @@ func (s *Sweep) retry(t *testing.T, sus *suspect) {
 			return
 		}
 		own := &attempt{job: j, recipe: s.recipe(j)}
-		if own.run = s.runner.try(t, own.recipe, false); own.run.SetupErr != nil {
+		if own.run = s.runner.try(t, own.recipe); own.run.SetupErr != nil {
 			sus.doubt = "its run no longer fits the test: " + own.run.SetupErr.Error()
 			continue
 		}

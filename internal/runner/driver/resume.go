@@ -32,7 +32,7 @@ func (s *Sweep) Repeat(schedule *fault.Schedule) {
 	s.T.Helper()
 	a := &attempt{job: enumeratedJob(schedule)}
 	a.recipe = s.recipe(a.job)
-	a.run = s.runner.try(s.T, a.recipe, false)
+	a.run = s.runner.try(s.T, a.recipe)
 	if !a.passed() {
 		s.T.Run(a.job.name, func(t *testing.T) { s.finish(t, a) })
 	}

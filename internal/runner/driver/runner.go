@@ -70,8 +70,8 @@ func (rn *runner) seedCrypto(t *testing.T, seed uint64) {
 	cryptotest.SetGlobalRandom(t, seed)
 }
 
-// try makes one run, and with again a second one to see whether it is the same.
-func (rn *runner) try(t *testing.T, r run.Config, again bool) *run.Result {
+// try makes one run, and notices if the code under test has failed the test in it.
+func (rn *runner) try(t *testing.T, r run.Config) *run.Result {
 	t.Helper()
 	failedBefore := rn.T.Failed()
 	x := rn.execute(t, r)
@@ -79,17 +79,21 @@ func (rn *runner) try(t *testing.T, r run.Config, again bool) *run.Result {
 	if isUnexplained && rn.T.Failed() && !failedBefore {
 		rn.noteErrorCall(x)
 	}
-	if x.Failure == nil && x.SetupErr == nil && again {
-		r.Silent = true
-		switch again := rn.execute(t, r); {
-		case failure.IsDataRace(again.Failure):
-			return again
-		case again.System == nil && rn.outOfTime(): // the deadline has cut it off
-			return again
-		case again.System == nil || again.End.Hash != x.End.Hash:
-			if postmortem.Undetermined(rn.in(t), r, x); rn.isKnown(x) {
-				x.Failure = nil
-			}
+	return x
+}
+
+// repeat makes a run again that has passed with x, to see whether it is the same. It returns the result that counts.
+func (rn *runner) repeat(t *testing.T, r run.Config, x *run.Result) *run.Result {
+	t.Helper()
+	r.Silent = true
+	switch again := rn.execute(t, r); {
+	case failure.IsDataRace(again.Failure):
+		return again
+	case again.System == nil && rn.outOfTime(): // the deadline has cut it off
+		return again
+	case again.System == nil || again.End.Hash != x.End.Hash:
+		if postmortem.Undetermined(rn.in(t), r, x); rn.isKnown(x) {
+			x.Failure = nil
 		}
 	}
 	return x

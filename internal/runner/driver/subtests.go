@@ -176,7 +176,7 @@ func (l *loop) concludeEnumerated(t *testing.T, r *search.Run, a *attempt) bool 
 		return true
 	}
 	if !hangs && !l.Env.OwnSeeds() { // a replay shows what the test prints
-		l.runner.try(t, a.recipe, false)
+		l.runner.try(t, a.recipe)
 	}
 	l.conclude(t, a)
 	return true

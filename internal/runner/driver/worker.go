@@ -129,7 +129,10 @@ func (w *worker) judge(t *testing.T, r *search.Run, patience time.Duration) verd
 	j := w.runner.resolve(t, job{run: r.Name, experiment: r.Experiment})
 	config := w.recipe(j)
 	config.Patience = patience
-	x := w.runner.try(t, config, w.Env.Rerun == env.RerunAll)
+	x := w.runner.try(t, config)
+	if x.Failure == nil && x.SetupErr == nil && w.Env.Rerun == env.RerunAll {
+		x = w.runner.repeat(t, config, x)
+	}
 	v := verdict{
 		Timeout:    x.TimeoutReason != "",
 		WasOverdue: x.WasOverdue,

@@ -23,6 +23,7 @@ func (l *list) Claim(*Claim)   {}
 type seeds struct {
 	at         func(i int) artifact.Run
 	next, end  int
+	checker    int         // the index of the seed that checks determinism
 	isOpen     bool        // nobody has said how many seeds to run
 	isNeedless func() bool // may be nil
 
@@ -56,5 +57,6 @@ func (s *seeds) Claim(*Claim) {}
 func (s *seeds) Waiting() int { return s.end - s.next }
 
 func (s *seeds) Ahead(n int) *Run {
-	return &Run{Kind: Random, Index: s.next + n, Name: s.at(s.next + n)}
+	i := s.next + n
+	return &Run{Kind: Random, Index: i, Name: s.at(i), ChecksDeterminism: i == s.checker}
 }

@@ -90,7 +90,7 @@ func (sys System) Plan(settings Settings) *Plan {
 			one.begin(0)
 		}
 	}
-	// The first seed checks that the test is deterministic, and shows what the system is.
+	// The first seed shows what the system is.
 	s.plan = newPlan(s.budget, []row{s.givenRow(), {strategy: s.first, least: 1}})
 	s.plan.searches, s.plan.moreRows = s.all, s.laterRows
 	return s.plan
@@ -120,6 +120,7 @@ type scheduler struct {
 	first, rest *seeds // the first seed, and the other seeds
 	all         []*systematic
 	granted     time.Duration // to the rows so far
+	staysSmall  bool          // the seeds of the early laps are small
 }
 
 func (s *scheduler) strategyOf(search *Search) *systematic {
@@ -129,6 +130,9 @@ func (s *scheduler) strategyOf(search *Search) *systematic {
 // laterRows returns the rows that follow the first seed.
 func (s *scheduler) laterRows() (rows []row) {
 	s.adoptBudget()
+	if s.Seeds > 0 && staysSmall(s.Seed(0).Seed, s.first.budget) {
+		s.staySmall()
+	}
 	if s.OnlySites() {
 		s.rest.isNeedless = s.hasSearch
 	}
@@ -201,6 +205,12 @@ func (s *scheduler) adoptBudget() {
 	}
 }
 
+// staySmall makes the seeds of the early laps small. One full seed follows them at any budget.
+func (s *scheduler) staySmall() {
+	s.staysSmall, s.leastSeeds = true, 2
+	s.rest.checker, s.rest.end = s.rest.next, max(s.rest.end, s.leastSeeds)
+}
+
 // applies reports whether the first seed has met the condition of a table. If go test has left that seed out, it has
 // selected one search, which must run in one piece.
 func (s *scheduler) applies(t Table) bool {
@@ -220,6 +230,8 @@ func (s *scheduler) rowOf(turn Turn, part lap) row {
 	r := row{strategy: s.rest, leaves: turn.Leaves, lastRound: turn.Through, isLate: turn.IsLate}
 	if turn.Of != Seeds {
 		r.strategy = s.strategyOf(turn.Of)
+	} else if s.staysSmall && slices.Contains(earlyLaps, part) {
+		r.strategy = smallSeeds{s.rest}
 	}
 	r.share = percentOf(s.budget, turn.Percent) * time.Duration(part.to-part.from) / wholeTurn
 	s.granted += r.share

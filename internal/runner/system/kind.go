@@ -36,6 +36,7 @@ func (k *Kind) Prepare(s *driver.Sweep) (_ driver.Policy, err error) {
 	mustStop := s.Env.KeepGoing != nil && !*s.Env.KeepGoing
 	k.HasOverview = hasBudget && !mustStop
 	policy := driver.Policy{Searches: searches.OfRun, Accepted: k.accepted}
+	policy.BeginsSmall = s.HasDefaultSeeds && !s.IsTimed() && !s.Env.OnlySites()
 	if wantsSearches || s.Env.OnlySites() {
 		policy.Runs = driver.SeedsAndSearches
 	}

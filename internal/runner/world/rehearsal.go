@@ -73,7 +73,7 @@ func (r Recipe) rehearse(outline string, deadline time.Time) (broken *Result) {
 	ownSeed := r.Seed
 	r.Config = run.Config{Seed: startup.FirstSeed, Display: r.Display, Silent: r.Display != logs.Labeled}
 	r.Options.MaxDelay = -1 // stalls are faults too: they would slow the system down, and spoil the measurements
-	r.isRehearsal, r.wantedOutline = true, outline
+	r.isRehearsal, r.wantedOutline, r.isForSmall = true, outline, run.IsSmall(ownSeed)
 	for ; ; r.Seed++ {
 		if r.Seed == startup.FirstSeed+mostSeeds {
 			r.Seed, r.wantedOutline = ownSeed, ""

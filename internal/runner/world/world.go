@@ -60,6 +60,7 @@ type Recipe struct {
 	isFirstStart   bool
 	isRehearsal    bool
 	wantedOutline  string // of the rehearsal
+	isForSmall     bool   // the rehearsal serves small seeds
 	onFirstProgram func()
 }
 
@@ -226,6 +227,7 @@ func (e *execution) assemble(rt *simgo.Runtime, branches []kernel.Branch) {
 		Branches:     branches,
 		Unrestricted: opt.Unrestricted,
 		HasNoFaults:  r.isRehearsal,
+		IsSmall:      run.IsSmall(r.Seed) || r.isForSmall,
 	}
 	e.Plan = plan.New(opt.Phases, source, e.Machines, e.Programs, e.Services)
 	e.Clients = clients.New(e.Sim, e.Programs, e.Plan)

@@ -57,7 +57,7 @@ func (k *Kind) Prepare(s *driver.Sweep) (driver.Policy, error) {
 	policy, err := k.Kind.Prepare(s)
 	k.trials, k.HasOverview = k.Engine.Trials(), true
 	policy.Searches, policy.References = searches.OfScenario(k.trials), k.Engine
-	policy.Failures = driver.TellAfterSearch
+	policy.Failures, policy.BeginsSmall = driver.TellAfterSearch, false
 	policy.Recheck = driver.Recheck{Means: k.means, OwnFaults: ownFaults}
 	s.Explainer.IsPatient = true // most findings have only one fault to begin with
 

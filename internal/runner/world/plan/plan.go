@@ -48,6 +48,7 @@ type Source struct {
 	Branches     []kernel.Branch
 	Unrestricted bool // random faults have no budget
 	HasNoFaults  bool // no fault is drawn, and those of the test's script do not happen
+	IsSmall      bool // see [run.IsSmall]
 }
 
 // Plan holds the faults and the phases of a run.
@@ -172,7 +173,7 @@ func (p *Plan) Arm() error {
 		faults, err = p.armExperiment(run.WorkPhase, p.rules)
 	case p.Replay == nil:
 		faults, p.intensities, err = p.draw(p.sim.Stream("plan"))
-		if err == nil {
+		if err == nil && !p.IsSmall {
 			faults = p.addLongOutage(faults)
 		}
 	case p.Reseed.Salt != 0:
@@ -209,7 +210,8 @@ func (p *Plan) draw(from kernel.Stream) ([]fault.Fault, []fault.Intensity, error
 	}
 	p.adaptRules()
 	faults, intensities, err := fault.Plan(from, p.rules, phase-p.Ready, p.injector.Known())
-	if p.programs.Any() && len(p.machines.All()) > 1 { // a single node has no requests to aim at
+	hasRequests := p.programs.Any() && len(p.machines.All()) > 1 // that the faults can aim at
+	if hasRequests && !p.IsSmall {
 		faults = fault.Thin(from, p.rules, faults)
 	}
 	return p.later(faults, p.Ready), intensities, err

@@ -1,0 +1,62 @@
+package searches
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/internal/runner/env"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/search"
+	"github.com/hmdsefi/faultline/internal/runner/searches/failovers"
+)
+
+// TestSmallSeedsComeFirst writes "s" for a small seed, and a dot for a full seed. A 2 follows the seed that runs twice.
+func TestSmallSeedsComeFirst(t *testing.T) {
+	const ofWorkload = 200 * time.Second
+	for name, c := range map[string]struct {
+		first         uint64
+		budget, asked time.Duration
+		failovers     string
+		want          string
+	}{
+		"a cluster":           {first: run.Small(1), asked: ofWorkload, failovers: "FFFFFFFFFFfff", want: `^s[sF]{6,20}\.2[.f]+$`},
+		"a single server":     {first: run.Small(1), asked: ofWorkload, want: `^s{5,8}\.2\.+$`},
+		"a tiny budget":       {first: run.Small(1), asked: ofWorkload, budget: time.Microsecond, want: `^s\.2$`},
+		"a large first round": {first: run.Small(1), asked: ofWorkload, failovers: strings.Repeat("F", 999), want: `^s[sF]+\.2$`},
+		"no workload":         {first: run.Small(1), failovers: "FFF", want: `^s2[.F]+$`},
+		"a full first seed":   {first: 1, asked: ofWorkload, failovers: "FFF", want: `^\.2[.F]+$`},
+	} {
+		seed := func(i int) artifact.Run {
+			if i == 0 {
+				return artifact.Run{Seed: c.first}
+			}
+			return numbered(i)
+		}
+		var made strings.Builder
+		p := withLetters(ForRun(), &made, map[*search.Search]string{failovers.Search: c.failovers}).
+			Plan(search.Settings{Budget: c.budget, Seed: seed, Seeds: env.MaxSeeds, Enumerates: true})
+		for r := p.Next(); r != nil; r = p.Next() {
+			if r.Kind == search.Random {
+				made.WriteString(signOf(r, &run.Result{System: &run.System{Budget: c.asked}}))
+			}
+			p.Learn(&search.Outcome{Work: time.Second, Budget: c.asked})
+		}
+		if !regexp.MustCompile(c.want).MatchString(made.String()) {
+			t.Errorf("%s: the runs are %s, want %s", name, &made, c.want)
+		}
+	}
+}
+
+func signOf(seed *search.Run, x *run.Result) string {
+	sign := "."
+	if run.IsSmall(seed.Name.Seed) {
+		sign = "s"
+	}
+	if seed.RunsTwice(x) {
+		sign += "2"
+	}
+	return sign
+}

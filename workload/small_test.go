@@ -1,0 +1,61 @@
+package workload_test
+
+import (
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hmdsefi/faultline/faultline"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/workload"
+)
+
+func TestSmallSeedsHaveNothingCostly(t *testing.T) {
+	skipIfShort(t)
+	for name, c := range map[string]struct {
+		seedOf func(uint64) uint64
+		want   bool
+	}{
+		"small": {run.Small, false},
+		"full":  {func(seed uint64) uint64 { return seed }, true},
+	} {
+		var hasLargeValue, hasLongOutage bool // the first run counts too
+		serve := func(f *front, c command) reply {
+			hasLargeValue = hasLargeValue || len(c.Value) > 100
+			return f.apply(c)
+		}
+		for seed := range uint64(20) {
+			out, err := faultline.Record(faultline.Options{}, c.seedOf(seed+1), func(w *faultline.World) {
+				workload.Add(w, workload.Options{LargestValue: 1000}, addFronts(w, serve).keys())
+			})
+			if err != nil {
+				t.Fatal(err)
+			}
+			hasLongOutage = hasLongOutage || out.Schedule.Quiet > time.Minute
+		}
+		if hasLargeValue != c.want || hasLongOutage != c.want {
+			t.Errorf("%s seeds have a large value: %t, and a long outage: %t; want %t", name, hasLargeValue, hasLongOutage, c.want)
+		}
+	}
+}
+
+// TestDeterminismIsCheckedAfterTheSmallSeeds has a budget that ends with the first seed.
+func TestDeterminismIsCheckedAfterTheSmallSeeds(t *testing.T) {
+	if os.Getenv("IS_CHILD") != "" {
+		var setups time.Duration
+		faultline.Run(t, faultline.Options{}, func(w *faultline.World) {
+			setups++
+			w.Sim().After(setups, func() {})
+			workload.Add(w, workload.Options{}, newStore(w, design{}).counter())
+		})
+		return
+	}
+	child := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
+	child.Env = append(child.Environ(), "IS_CHILD=1", "FAULTLINE_ARTIFACTS=off", "FAULTLINE_BUDGET=1ms")
+	output, err := child.CombinedOutput()
+	if err == nil || !strings.Contains(string(output), "differs after other runs") {
+		t.Errorf("the test ends with %v, want a failure of the check of determinism\n%s", err, output)
+	}
+}
