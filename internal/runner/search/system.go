@@ -130,7 +130,7 @@ func (s *scheduler) strategyOf(search *Search) *systematic {
 // laterRows returns the rows that follow the first seed.
 func (s *scheduler) laterRows() (rows []row) {
 	s.adoptBudget()
-	if s.Seeds > 0 && staysSmall(s.Seed(0).Seed, s.first.budget) {
+	if s.rest.isOpen && staysSmall(s.Seed(0).Seed, s.first.budget) {
 		s.staySmall()
 	}
 	if s.OnlySites() {

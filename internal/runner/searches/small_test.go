@@ -60,3 +60,14 @@ func signOf(seed *search.Run, x *run.Result) string {
 	}
 	return sign
 }
+
+func TestReplayOfASmallSeedMakesOneRun(t *testing.T) {
+	seed := func(int) artifact.Run { return artifact.Run{Seed: run.Small(1)} }
+	p, runs := ForRun().Plan(search.Settings{Seed: seed, Seeds: 1, FixedSeeds: true}), 0
+	for ; p.Next() != nil; runs++ {
+		p.Learn(&search.Outcome{Work: time.Second, Budget: time.Minute})
+	}
+	if runs != 1 {
+		t.Errorf("%d runs, want 1", runs)
+	}
+}
