@@ -54,10 +54,7 @@ frames:
 		if !found {
 			route = (route ^ uint64(f.pc)) * simDigestFactor
 		}
-		s := simSlotOf(f.pc)
-		if s.pc != uint32(f.pc) { // simSiteAt is too large to be inlined
-			s = simFindSite(f.pc)
-		}
+		s := simSiteAt(f.pc)
 		if s.owner < simOwnerAdapter {
 			continue
 		}

@@ -89,15 +89,16 @@ func simIndexOf(pc uintptr) *uint16 {
 	return &simSites.index[(pc>>3^pc>>(3+simSiteBits))%(1<<simSiteBits)] // neighbors share a line of the cache
 }
 
-// simSlotOf returns the site of an address if it is in the cache, and otherwise another site.
-func simSlotOf(pc uintptr) *simSite { return &simSites.list[*simIndexOf(pc)] }
+// simSiteAt returns the site of a return address. The next call may overwrite it.
+func simSiteAt(pc uintptr) *simSite { return simCachedSite(pc, simFindSite) }
 
-// simSiteAt returns the site of a return address.
-func simSiteAt(pc uintptr) *simSite {
-	if s := simSlotOf(pc); s.pc == uint32(pc) {
-		return s
+// simCachedSite takes its slow path as a parameter, because only then does the compiler inline it.
+func simCachedSite(pc uintptr, find func(uintptr) *simSite) *simSite {
+	s := &simSites.list[*simIndexOf(pc)]
+	if s.pc != uint32(pc) {
+		return find(pc)
 	}
-	return simFindSite(pc)
+	return s
 }
 
 func simFindSite(pc uintptr) *simSite {
@@ -181,7 +182,7 @@ const simPlaceOfCaller = 2
 // the standard library, where goroutines do not stall: what it does only once in a real process
 // must not change anything. at is pc, or where the caller of package sync returns to.
 func simPlaceAt(pc uintptr) (place uint64, at uintptr) {
-	if s := simSlotOf(pc); s.pc == uint32(pc) && s.place != simPlaceOfCaller {
+	if s := simSiteAt(pc); s.place != simPlaceOfCaller {
 		return s.place, pc
 	}
 	return simFindPlace(pc)
@@ -266,11 +267,7 @@ func simFindPlace(pc uintptr) (place uint64, at uintptr) {
 		f = f.caller
 	}
 	for ; f != nil; f = f.caller {
-		s := simSlotOf(f.pc)
-		if s.pc != uint32(f.pc) {
-			s = simFindSite(f.pc)
-		}
-		if s.place != simPlaceOfCaller {
+		if s := simSiteAt(f.pc); s.place != simPlaceOfCaller {
 			return s.place, f.pc
 		}
 	}

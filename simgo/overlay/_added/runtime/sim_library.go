@@ -86,16 +86,19 @@ const simDeepestCall = 64
 // address is 0 if there is none. inner is the innermost return address outside of packages runtime and sync,
 // or 0 if the operation is no point of any kind.
 func simFindCall() (call simCall, inner uintptr) {
-	var callee, target simSite // the outermost so far that is outside of those packages, and the outermost that keeps state
+	var (
+		callee       uint32 // the entry of the outermost function so far that is outside of those packages
+		isSimulators bool   // that function is the simulator's
+		target       uint32 // the outermost so far that keeps state
+		hasTarget    bool
+		first        uint32
+	)
 	f := (*simFrame)(unsafe.Pointer(getfp()))
 	for range simDeepestCall {
 		if !simIsOnStack(unsafe.Pointer(f)) {
 			break
 		}
-		s := simSlotOf(f.pc)
-		if s.pc != uint32(f.pc) { // simSiteAt is too large to be inlined
-			s = simFindSite(f.pc)
-		}
+		s := simSiteAt(f.pc)
 		if s.role == simRoleOnce {
 			return simCall{}, 0
 		}
@@ -106,22 +109,22 @@ func simFindCall() (call simCall, inner uintptr) {
 			inner = f.pc
 		}
 		if s.role.hasState() {
-			target = *s
+			target, hasTarget = s.target, true
 		}
 		if s.program {
-			if s.role == simRoleSimulator || callee.role == simRoleSimulator {
+			if s.role == simRoleSimulator || isSimulators {
 				return simCall{}, 0
 			}
-			call.from, call.callee = f.pc, callee.entry
-			if target.role.hasState() {
-				call.target, call.targetFirst = target.target, call.first
+			call = simCall{from: f.pc, callee: callee, first: first}
+			if hasTarget {
+				call.target, call.targetFirst = target, first
 			}
 			return call, inner
 		}
 		if s.place != simPlaceOfCaller {
-			callee = *s
+			callee, isSimulators = s.entry, s.role == simRoleSimulator
 		}
-		call.first = call.first*0x9e3779b1 + uint32(f.pc)
+		first = first*0x9e3779b1 + uint32(f.pc)
 		f = f.caller
 	}
 	return simCall{}, inner

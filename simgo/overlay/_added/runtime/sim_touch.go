@@ -60,10 +60,7 @@ func (l *simTouches) rarity() uint32 {
 //go:linkname simTouch
 func simTouch(object unsafe.Pointer, pc uintptr, writes bool) (again bool) {
 	if gp := simInProgram(); gp != nil {
-		s := simSlotOf(pc)
-		if s.pc != uint32(pc) { // simSiteAt is too large to be inlined
-			s = simFindSite(pc)
-		}
+		s := simSiteAt(pc)
 		if !s.trusted {
 			return simInterleaveAt(gp, s.place, pc, simOperationOf(writes), object)
 		}
