@@ -16,6 +16,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/hmdsefi/faultline/kernel"
 )
 
 // web is a service with clients, over one version of HTTP.
@@ -95,6 +97,31 @@ func TestHTTP(t *testing.T) {
 				t.Errorf("%d requests were answered, not 20", len(w.lines))
 			}
 		})
+	}
+}
+
+// Random schedules stall and switch goroutines inside both versions of HTTP, which are in different packages.
+func TestInnerPointsOfHTTP(t *testing.T) {
+	simulated(t)
+	isInside := func(pkg string, secure bool) bool {
+		for seed := range uint64(100) {
+			w := newWorld(t, seed)
+			w.level = kernel.LevelFull
+			web(t, w, secure)
+			w.run(time.Minute)
+			for _, c := range w.sim.Choices() {
+				if origin, _ := w.rt.Origin(c); strings.HasPrefix(origin.Inside, pkg+".") {
+					return true
+				}
+			}
+		}
+		return false
+	}
+	if !isInside("net/http", false) {
+		t.Error("no seed has made a choice inside HTTP/1.1")
+	}
+	if !isInside("net/http/internal/http2", true) {
+		t.Error("no seed has made a choice inside HTTP/2")
 	}
 }
 

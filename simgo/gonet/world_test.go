@@ -19,7 +19,9 @@ import (
 type world struct {
 	t       *testing.T
 	seed    uint64
+	level   kernel.Level
 	link    simnet.Link
+	rt      *simgo.Runtime
 	sim     *kernel.Sim
 	net     *simnet.Network
 	streams *stream.Streams
@@ -60,10 +62,10 @@ func (w *world) say(format string, args ...any) {
 // run lets the programs run for d, and returns the hash of the trace.
 func (w *world) run(d time.Duration) string {
 	w.t.Helper()
-	cfg := kernel.Config{Seed: w.seed}
+	cfg := kernel.Config{Seed: w.seed, Level: w.level}
 	rt, err := simgo.New(&cfg)
 	check(w.t, err)
-	w.sim = kernel.New(cfg)
+	w.rt, w.sim = rt, kernel.New(cfg)
 	w.net, err = simnet.New(w.sim, simnet.Config{Link: w.link})
 	check(w.t, err)
 	w.streams, err = stream.New(w.net, stream.Config{})

@@ -34,7 +34,7 @@ func simDrawsKeptBy(pkg string) uint8 {
 	switch pkg {
 	case "internal/runtime/maps", "iter", "maps", "reflect", "slices", "time":
 		return 0
-	case "os", "net", "net/http", "crypto/tls":
+	case "os", "net", "net/http", "net/http/internal/http2", "crypto/tls":
 		return simDrewMapOrder | simDrewClock | simDrewNumbers
 	}
 	return simDrewMapOrder | simDrewClock

@@ -43,6 +43,8 @@ func simRoleOf(file, function string) simRole {
 		return simRoleLazy
 	case dir == "context", dir == "io", dir == "net/http", dir == "database/sql", file == "net/pipe.go":
 		return simRoleInner // they have no caches, or each process has its own
+	case dir == "net/http/internal/http2":
+		return simRoleInner // processes share its variables, but each has its own objects in the pools there
 	case dir == "expvar", dir == "log", dir == "log/slog", dir == "math/rand", dir == "net", dir == "os":
 		return simRoleState
 	case dir == "syscall", dir == "testing", dir == "time":
