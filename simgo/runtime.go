@@ -96,7 +96,8 @@ type Runtime struct {
 	nodes          []*kernel.Node // of all processes, by the same numbers
 	live           []*Process     // in the order in which they started
 	active         []uint32       // a buffer for setTimers
-	turns          uint64
+	stats          stats          // after the last event
+	turns          uint64         // that the trace has
 	realIO         uint64
 	changed        bool          // timers of programs have fired, or a process has ended, since the last settle
 	ended          bool          // a process has, and is among the live ones
@@ -132,17 +133,12 @@ type Runtime struct {
 	databases      databases
 	exits          []Exit
 	warnings       []Warning
-	recoveries     []Warning // of panics
-	memoryUse      memoryUse
+	recoveries     []Warning           // of panics
 	firedTimers    map[timerSetter]int // nil without CountTimers
-	naps           uint64              // of busy goroutines
-	alive          int                 // goroutines of programs
 	cCallers       map[uintptr]bool    // Go functions that have called C code
 	cPackages      []string            // and their packages
 	addedWork      time.Duration
 	initWork       time.Duration
-	keyWork        time.Duration
-	hashWork       time.Duration // of password hashes that cannot be memoized
 }
 
 // records are what a runtime adds to the trace.
@@ -280,8 +276,8 @@ const (
 // Work estimates the CPU time that programs have used. It counts what they did, so it is the same
 // on every machine.
 func (r *Runtime) Work() time.Duration {
-	inGo := time.Duration(r.turns)*turnWork + time.Duration(r.naps)*napWork + time.Duration(len(r.processes)-1)*processWork
-	return inGo + r.initWork + r.addedWork + r.hashWork
+	inGo := time.Duration(r.turns)*turnWork + time.Duration(r.stats.naps)*napWork + time.Duration(len(r.processes)-1)*processWork
+	return inGo + r.initWork + r.addedWork + time.Duration(r.stats.hashCost)
 }
 
 // InitWork returns the part of [Runtime.Work] in which commands have initialized their packages.
@@ -289,27 +285,27 @@ func (r *Runtime) InitWork() time.Duration { return r.initWork }
 
 // KeyWork estimates the CPU time in which programs have generated RSA keys and hashed passwords. [Runtime.Work]
 // leaves that time out, because later runs of the same seed reuse the results.
-func (r *Runtime) KeyWork() time.Duration { return r.keyWork }
+func (r *Runtime) KeyWork() time.Duration { return time.Duration(r.stats.keyCost) }
 
 // AddWork adds to [Runtime.Work] the estimated CPU time of something that the runtime does not see, such as C code.
 func (p *Process) AddWork(d time.Duration) { p.runtime.addedWork += d }
 
 // Collected reports whether a program has called [runtime.GC]. It may be waiting for a finalizer,
 // which never runs.
-func (r *Runtime) Collected() bool { return r.memoryUse.collected != 0 }
+func (r *Runtime) Collected() bool { return r.stats.memoryUse.collected != 0 }
 
 // MemoryUse returns where programs have last called [runtime.GC], set a finalizer, a cleanup or a weak
 // pointer, and read memory statistics, such as store.go:88. A place is empty if they have not.
 func (r *Runtime) MemoryUse() (collected, finalizer, statistics string) {
-	m := r.memoryUse
+	m := r.stats.memoryUse
 	if r == running {
-		m = door.memoryUse()
+		m = door.stats().memoryUse
 	}
 	return place(m.collected), place(m.finalizer), place(m.statistics)
 }
 
 // NumGoroutine returns how many goroutines all programs had after the last event.
-func (r *Runtime) NumGoroutine() int { return r.alive }
+func (r *Runtime) NumGoroutine() int { return r.stats.goroutines }
 
 // bind adds to the trace what the first program needs. Runs without programs have the
 // trace that they have without a runtime.
@@ -347,7 +343,7 @@ func (r *Runtime) settle() bool {
 	}
 	r.changed = false
 	if r.turns == 0 { // the setup may have waited for the real machine, before any program has run
-		_, _, r.realIO = door.stats()
+		r.realIO = door.stats().realIO
 	}
 	r.followCallers()
 	r.noteNextEvent()
@@ -357,18 +353,15 @@ func (r *Runtime) settle() bool {
 	r.noteNextEvent()
 	r.checkRaces()
 	r.bury()
-	turns, digest, realIO := door.stats()
-	r.checkIO(realIO)
+	napsBefore := r.stats.naps
+	r.stats = door.stats()
+	r.checkIO(r.stats.realIO)
 	door.checkC(0)
-	napsBefore := r.naps
-	r.naps, r.alive = door.usage()
-	r.watchdog.endStep(r.sim.Now(), r.naps > napsBefore)
-	memoized, other := door.keyCost()
-	r.keyWork, r.hashWork = time.Duration(memoized), time.Duration(other)
-	r.memoryUse = door.memoryUse()
+	r.watchdog.endStep(r.sim.Now(), r.stats.naps > napsBefore)
+	turns := r.stats.turns
 	ran := turns != r.turns
 	if ran {
-		r.records.turns.Emit(r.sim.Current(), turns-r.turns, digest)
+		r.records.turns.Emit(r.sim.Current(), turns-r.turns, r.stats.digest)
 		r.nameTurns(turns)
 		r.noteStarts()
 		r.turns = turns

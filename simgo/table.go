@@ -7,14 +7,14 @@ type table struct {
 	version uint64 // a hash of the file that declares this type
 
 	// A simulation.
-	run    func(o *runOptions, f func())         // calls f in a deterministic bubble
-	end    func()                                // f calls it last
-	ready  func() bool                           // whether another goroutine is to run
-	settle func() (interrupted bool)             // returns when all other goroutines wait
-	reseed func(o *runOptions)                   // draws what comes from now on as these say
-	stats  func() (turns, digest, realIO uint64) // how often a goroutine got its turn, which ones, and how often one waited for the real world
+	run    func(o *runOptions, f func()) // calls f in a deterministic bubble
+	end    func()                        // f calls it last
+	ready  func() bool                   // whether another goroutine is to run
+	settle func() (interrupted bool)     // returns when all other goroutines wait
+	reseed func(o *runOptions)           // draws what comes from now on as these say
+	stats  func() stats
 
-	lastTurns func() *[64]who // the goroutines that had them, by the number of the turn modulo their count
+	lastTurns func() *[64]who // the goroutines that had the latest turns, by the number of the turn modulo their count
 	actor     func() who      // the goroutine for which the running goroutine reads or writes, see actor
 
 	// See sim_observe.go. Package simgo sets all but the first.
@@ -24,11 +24,6 @@ type table struct {
 	openRows       func() (query any)
 	nextRow        func(query any, columns, values []string, err error)
 	endRoundTrip   func(status string, err error)
-
-	keyCost   func() (memoized, other int64)       // the typical nanoseconds of primes and password hashes so far
-	usage     func() (naps uint64, goroutines int) // how often a busy goroutine had to sleep, and how many goroutines programs have
-	memoryUse func() memoryUse
-	checkC    func(pc uintptr) // with 0, calls calledC if a thread of C code was refused something
 
 	// Processes.
 	newProcess     func(stalls []stall) (process uint32)
@@ -46,6 +41,7 @@ type table struct {
 	interrupt  func(step uint64)                                    // stops the goroutines of that step; both are for outside of the simulation
 	findLeaks  func(final bool)                                     // sets leaked in what goroutines returns; takes a garbage collection
 	timers     func(process uint32) int                             // how many are set, including those of sleeping goroutines
+	checkC     func(pc uintptr)                                     // with 0, calls calledC if a thread of C code was refused something
 
 	// The race detector. Both are nil without it.
 	races         func() int   // how many it has reported
@@ -101,6 +97,17 @@ type table struct {
 	// Also set by the simulator, see sim_recover.go. answered is called only after recovered has returned true.
 	recovered func(goroutine uint64, v any) (isSuspect bool)
 	answered  func(goroutine uint64, status int)
+}
+
+// stats is what a simulation has counted so far.
+type stats struct {
+	turns, digest uint64 // how often a goroutine has got its turn, and a hash of who has
+	realIO        uint64 // how often a goroutine has waited for real input or output, which no seed decides
+	naps          uint64 // how often a busy goroutine had to sleep
+	goroutines    int    // of all processes
+	keyCost       int64  // the typical nanoseconds of memoized primes and password hashes
+	hashCost      int64  // likewise, of the password hashes that cannot be memoized
+	memoryUse     memoryUse
 }
 
 // memoryUse says where programs have last relied on the real garbage collector, or 0.
@@ -478,4 +485,4 @@ type who struct {
 	ordinal uint32  // in its process, from 1
 }
 
-const tableVersion uint64 = 0xc95a1d0dd9745c34
+const tableVersion uint64 = 0xe6dde9657e6d3fee

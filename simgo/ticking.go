@@ -22,7 +22,7 @@ func (r *Runtime) noteStarts() {
 	if r.starts == nil {
 		return
 	}
-	turns, _, _ := door.stats()
+	turns := door.stats().turns
 	last := door.lastTurns()
 	size := uint64(len(last))
 	for n := max(r.turns, turns-min(turns, size)); n < turns; n++ {

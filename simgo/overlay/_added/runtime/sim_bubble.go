@@ -12,23 +12,20 @@ import (
 type simBubble struct {
 	on   bool
 	seed uint64 // of all choices and random numbers
+	simStats
 
 	// The turn, see sim_scheduler.go. Only the thread that has it changes these fields.
 	turn       guintptr // who has it; any thread can take it from nobody, with mu
 	head, tail guintptr // who waits for it
 	waiting    uint32   // how many these are
-	turns      uint64
-	digest     uint64     // of who had the turn
-	lastTurns  [64]simWho // those that had the last ones, by number
-	realIO     uint64     // how often a goroutine has waited for real input or output, which no seed decides
-	passed     uint32     // interleaving points within this turn
-	switchTo   uint32     // the tag of the goroutine that preempts, or 0
-	pushed     bool       // the queue has grown since priorities were last compared
-	yielding   bool       // the goroutine that has the turn is last in the queue
-	impatient  bool       // it yields because of simPatience
-	byTurns    bool       // they alone tell when all goroutines are at rest, see sim_settle.go
-	settling   guintptr   // the simulator, while it waits for that
-	keptActive bool       // the simulator adds one to the bubble's count of activity, see sim_settle.go
+	passed     uint32   // interleaving points within this turn
+	switchTo   uint32   // the tag of the goroutine that preempts, or 0
+	pushed     bool     // the queue has grown since priorities were last compared
+	yielding   bool     // the goroutine that has the turn is last in the queue
+	impatient  bool     // it yields because of simPatience
+	byTurns    bool     // they alone tell when all goroutines are at rest, see sim_settle.go
+	settling   guintptr // the simulator, while it waits for that
+	keptActive bool     // the simulator adds one to the bubble's count of activity, see sim_settle.go
 
 	// Goroutines that were made runnable by another thread, or while the turn was in transit. The thread
 	// that has the turn adds them to the queue.
@@ -57,17 +54,13 @@ type simBubble struct {
 	library                        uint8
 	countsLibrary, guided, exits   bool
 
-	naps       uint64 // see sim_busy.go
-	keyCost    int64  // see sim_memo.go
-	hashCost   int64  // see sim_memo_password.go
-	goroutines int    // of all processes
-	memoryUse  simMemoryUse
 	wallOffset int64 // of the test's wall clock from its monotonic clock
+	mapSeed    uintptr
+	objects    simObjects    // that the simulator has numbered
+	pools      simPools      // of the simulator
+	processes  []*simProcess // by number; there is none at 0
 
-	mapSeed   uintptr
-	objects   simObjects    // that the simulator has numbered
-	pools     simPools      // of the simulator
-	processes []*simProcess // by number; there is none at 0
+	lastTurns [64]simWho // who had the latest turns, by number; it comes last, so that the other fields are close together
 }
 
 // The seeds of a bubble are made from that of the run and one of these.

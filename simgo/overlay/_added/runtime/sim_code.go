@@ -83,7 +83,7 @@ var simSites struct {
 	used  uint16
 }
 
-const simSiteBits = 14
+const simSiteBits = 15
 
 func simIndexOf(pc uintptr) *uint16 {
 	return &simSites.index[(pc>>3^pc>>(3+simSiteBits))%(1<<simSiteBits)] // neighbors share a line of the cache

@@ -25,22 +25,11 @@ var simgoDoor = &simTable{
 	ready:  func() bool { return getg().bubble.sim.anyWaits() },
 	settle: simSettle,
 	reseed: simRedraw,
-	stats: func() (turns, digest, realIO uint64) {
-		b := &getg().bubble.sim
-		return b.turns, b.digest, b.realIO
-	},
+	stats:  func() simStats { return getg().bubble.sim.simStats },
 
 	actor:     simActor,
 	self:      simSelf,
 	lastTurns: func() *[64]simWho { return &getg().bubble.sim.lastTurns },
-
-	keyCost: func() (int64, int64) { return getg().bubble.sim.keyCost, getg().bubble.sim.hashCost },
-	usage: func() (naps uint64, goroutines int) {
-		b := &getg().bubble.sim
-		return b.naps, b.goroutines
-	},
-	memoryUse: func() simMemoryUse { return getg().bubble.sim.memoryUse },
-	checkC:    func(pc uintptr) { simCheckC(pc) },
 
 	newProcess:     simNewProcess,
 	enterProcess:   simEnterProcess,
@@ -59,6 +48,7 @@ var simgoDoor = &simTable{
 	interrupt:  simInterrupt,
 	findLeaks:  simFindLeaks,
 	timers:     simCountTimers,
+	checkC:     func(pc uintptr) { simCheckC(pc) },
 
 	takeActive:   simTakeActive,
 	nextTimer:    simNextTimer,

@@ -30,7 +30,7 @@ func simulate(seed uint64, limit int64, mains ...func()) (turns, digest uint64) 
 		}
 		for s.step() && s.now < epoch+limit {
 		}
-		turns, digest, _ = door.stats()
+		turns, digest = door.stats().turns, door.stats().digest
 		for _, p := range s.processes {
 			door.killProcess(p)
 		}
