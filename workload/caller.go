@@ -176,7 +176,7 @@ func (c *cluster) learn(op operation, r result) {
 	if r.err == nil {
 		c.confirmer, c.freshest = inputOf(r.Operation).Node, cmp.Or(op.readBack, c.freshest)
 	}
-	c.outages.noteWrite(op.function, r)
+	c.outages.noteWrite(op, r)
 	c.progress.noteWrite(op, r)
 }
 

@@ -18,7 +18,7 @@ import (
 )
 
 // Lock is a lock or a lease that is free at first. Each attempt to acquire it has a new owner, whose name consists of
-// letters, digits and hyphens. Any client may release it for that owner. Some owners hold it for a whole outage.
+// letters, digits and hyphens. Any client may release it for that owner. Some owners hold it throughout a failover.
 //
 // No two owners may hold it at once, so the level [Eventual] does not apply. At the level [StaleReads], Holder may be stale.
 type Lock struct {
@@ -130,11 +130,17 @@ func (l *lock) random(r *rand.Rand, id string) operation {
 
 // write releases the lock if some owner may hold it, and acquires it otherwise. A burst only releases it for owners that
 // have never held it, because each acquire with an unknown outcome can block the lock.
-// While an owner keeps its lease, such releases show that the system makes progress.
+// Such releases show that the system makes progress only while an owner keeps its lease, because nothing else can then.
 func (l *lock) write(r *rand.Rand, id string, isBulk bool) operation {
-	switch isKept := l.keeps(l.holder) || l.holder != "" && l.cluster.outages.keepsLock(); {
+	isKept := l.keeps(l.holder)
+	if o := l.cluster.outages; !isKept && l.holder != "" && o.keepsLock() {
+		isKept, o.keptAt = true, o.now()
+	}
+	switch {
 	case isBulk, isKept && r.IntN(2) == 0:
-		return l.release(unique(ownerPrefix, id))
+		op := l.release(unique(ownerPrefix, id))
+		op.isInVain = !l.keeps(l.holder)
+		return op
 	case isKept:
 		return l.acquire(id)
 	case l.holder != "":

@@ -55,6 +55,8 @@ type operation struct {
 	call     func(Call) (output any, err error)
 	readBack *operation // shows the effect of a write; may be nil
 
+	// isInVain says that the write changes nothing. A server may confirm it alone, so it shows no progress.
+	isInVain bool
 	// substitute takes the place of an anonymous write. Its outcome shows later, or it changes nothing.
 	substitute *operation
 	// accesses returns what a transaction has read and written. It is nil for other operations.

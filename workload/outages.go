@@ -26,6 +26,7 @@ type outages struct {
 	confirmedAt  time.Duration // of the latest write
 	isFailing    bool          // a write has failed since then
 	silenceEnded time.Duration // when clients have last gone back to work
+	keptAt       time.Duration // when they have last kept a lock on purpose
 	hung         []string      // see [cluster.hungDisks]
 	hangEnded    time.Duration // when that list has last become empty
 	links        []bool        // for each pair of servers, whether the link from the first to the second is open
@@ -215,11 +216,17 @@ func (o *outages) beginPeriod(isFirst bool) {
 	}
 }
 
-// keepsLock reports whether the owner of a lock keeps it for the current period, so that its hold outlasts a failover or a restart.
-// That is so in half of the periods after the first. o is nil in the rehearsal.
+// keepsLock reports whether the owner of a lock keeps it for now, so that its hold outlasts a failover or a restart. That is so in
+// half of the periods after the first. o is nil in the rehearsal.
 func (o *outages) keepsLock() bool {
-	return o != nil && o.period > 1 && o.now() < o.quiet() && o.parts.Sim.Again(o.draws.Derive("lock")).Below(o.period, 2) == 0
+	if o == nil || o.period <= 1 || o.now() >= min(o.quiet(), o.keepingEnds()) {
+		return false
+	}
+	return o.parts.Sim.Again(o.draws.Derive("lock")).Below(o.period, 2) == 0
 }
+
+// keepingEnds returns when the owner stops keeping a lock. A kept lock shows no progress, so it must not hide a whole stall.
+func (o *outages) keepingEnds() time.Duration { return o.confirmedAt + o.times.within/4 }
 
 // endSilence lets the clients go back to work.
 func (o *outages) endSilence() {
@@ -248,7 +255,7 @@ func drawSize(draws *kernel.Seq, most int64) int {
 
 // noteWrite takes a write that has ended. The first confirmed write of a period shows that the others have taken over.
 // o is nil in the rehearsal.
-func (o *outages) noteWrite(f function, op result) {
+func (o *outages) noteWrite(write operation, op result) {
 	if o == nil || o.now() >= o.quiet() {
 		return
 	}
@@ -256,14 +263,17 @@ func (o *outages) noteWrite(f function, op result) {
 	if at < 0 { // a redirect has named another host
 		at = max(slices.Index(o.refuses, false), 0)
 	}
-	if !f.isContended {
+	if !write.function.isContended {
 		o.refuses[at] = op.Status == history.Fail || op.isIdle
 	}
-	if o.isFailing = op.Status != history.OK; o.isFailing {
+	if op.Status != history.OK {
+		o.isFailing = true
 		return
 	}
-	o.confirmedAt = o.now()
-	o.countMissedWrite(at)
+	if o.countMissedWrite(at); write.isInVain {
+		return
+	}
+	o.confirmedAt, o.isFailing = o.now(), false
 	if o.hasWritten || op.Invoke.Time < o.began {
 		return
 	}

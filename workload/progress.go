@@ -72,7 +72,7 @@ func (p *progress) check() error {
 	if mayStall && p.hasStalledOnHungDisk {
 		return nil
 	}
-	err := p.checkStall(p.suffices, p.outages.confirmedAt, p.describeStall)
+	err := p.checkStall(p.suffices, max(p.outages.confirmedAt, p.outages.keptAt), p.describeStall)
 	for _, s := range p.shards {
 		if err == nil && s.failures >= leastFailedProbes && p.outages.confirmedAt > s.failingSince {
 			err = p.checkStall(p.sufficesFor(s), s.failingSince, s.describeStall)

@@ -63,7 +63,8 @@ func (c *caller) writeOf(p piece, id string) (op operation) {
 	if k, isKey := p.object.(*keys); isKey {
 		return k.put(p.key, id)
 	}
-	c.simulator(func() { op = p.object.write(c.process.Rand, id, true) })
+	_, isLock := p.object.(*lock) // its bursts change nothing
+	c.simulator(func() { op = p.object.write(c.process.Rand, id, !isLock) })
 	return op
 }
 
