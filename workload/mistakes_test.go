@@ -2,6 +2,7 @@ package workload_test
 
 import (
 	"errors"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -228,4 +229,16 @@ func TestCrashInTheFirstRunIsNoMistake(t *testing.T) {
 		workload.Add(w, workload.Options{}, s.keys())
 		w.Faults(nil)
 	})
+}
+
+func TestWorkloadsThatChangeBetweenRunsAreRefused(t *testing.T) {
+	setups := 0
+	_, err := faultline.Once(faultline.Options{}, 1, func(w *faultline.World) {
+		setups++
+		newStore(w, design{})
+		workload.Add(w, workload.Options{}, workload.HTTP{}.Keys("PUT /{key}?run="+strconv.Itoa(setups), "GET /{key}", ""))
+	})
+	if err == nil || !strings.Contains(err.Error(), "state that outlives a run") {
+		t.Errorf("the error is %v, want one about the setup's state", err)
+	}
 }

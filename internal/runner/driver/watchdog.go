@@ -33,10 +33,9 @@ func NewWatchdog(limit func() time.Duration, isAccepting bool) *Watchdog {
 // HasCut reports whether the watchdog has canceled a run, so that the test's runs depend on the machine. w may be nil.
 func (w *Watchdog) HasCut() bool { return w != nil && w.hasCut }
 
-// charge counts the CPU time of the nth run, from 1. The check of determinism is free, because no work pays for its second
-// run or for its rehearsal.
-func (w *Watchdog) charge(r *search.Run, cpu time.Duration, n int) {
-	if n > w.FreeRuns && !r.ChecksDeterminism {
+// charge counts the CPU time of the nth run, from 1.
+func (w *Watchdog) charge(cpu time.Duration, n int) {
+	if n > w.FreeRuns {
 		w.used += cpu
 	}
 }

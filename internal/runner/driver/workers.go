@@ -132,7 +132,7 @@ func (l *loop) mayRunElsewhere(r *search.Run) bool {
 	case l.plan.Waiting() == 0 || l.Env.FullTrace || l.sweep.onlyFinds:
 		return false
 	case r.Kind == search.Random:
-		return r.Index >= max(l.Options.InProcessSeeds, inProcessSeeds) && !r.ChecksDeterminism
+		return r.Index >= max(l.Options.InProcessSeeds, inProcessSeeds)
 	}
 	return l.Options.InProcessSeeds == 0 || l.Env.OnlySites()
 }

@@ -85,8 +85,8 @@ func (s *usefulSeeds) Next(left time.Duration) *Run {
 		s.choose(left)
 	}
 	r := s.seeds.Next(left)
-	if r != nil && s.isOpen && s.of.isHeavy() {
-		r.ChecksDeterminism = false // the budget does not afford a second run
+	if r != nil {
+		r.Heavy = s.isOpen && s.of.isHeavy()
 	}
 	return r
 }

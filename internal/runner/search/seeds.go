@@ -23,7 +23,6 @@ func (l *list) Claim(*Claim)   {}
 type seeds struct {
 	at         func(i int) artifact.Run
 	next, end  int
-	checker    int         // the index of the seed that checks determinism
 	isOpen     bool        // nobody has said how many seeds to run
 	isNeedless func() bool // may be nil
 
@@ -57,6 +56,5 @@ func (s *seeds) Claim(*Claim) {}
 func (s *seeds) Waiting() int { return s.end - s.next }
 
 func (s *seeds) Ahead(n int) *Run {
-	i := s.next + n
-	return &Run{Kind: Random, Index: i, Name: s.at(i), ChecksDeterminism: i == s.checker}
+	return &Run{Kind: Random, Index: s.next + n, Name: s.at(s.next + n)}
 }

@@ -64,8 +64,7 @@ type Run struct {
 	Kind  Kind
 	Index int          // of a given run in its list, or how many random runs have come before
 	Name  artifact.Run // of a random or a systematic run
-
-	ChecksDeterminism bool // of a random run, see [Run.RunsTwice]
+	Heavy bool         // the budget does not afford to repeat this random run
 
 	// These fields are for an enumerated run.
 	Choices      []kernel.Choice
@@ -80,11 +79,6 @@ type Run struct {
 	Search     *Search // the plan sets it
 
 	IsRequired bool // it is made even if the budget is spent
-}
-
-// RunsTwice reports whether a run that has passed with x is made again, to check that the test is deterministic.
-func (r *Run) RunsTwice(x *run.Result) bool {
-	return r.ChecksDeterminism && !staysSmall(r.Name.Seed, x.System.Budget)
 }
 
 // RunOf returns the run of a seed with an experiment.

@@ -71,8 +71,11 @@ func (r Recipe) Execute(deadline time.Time) *Result {
 		return x
 	case e.needsFirstStart():
 		broken = r.makeFirstStart(deadline)
+	case e.needsRehearsal() && r.hasRehearsed:
+		x.SetupErr, x.IsFinal = errChangingOutline, true
+		return x
 	case e.needsRehearsal():
-		broken = r.rehearse(e.outline, deadline)
+		broken, r.hasRehearsed = r.rehearse(e.outline, deadline), true
 	default:
 		return x
 	}

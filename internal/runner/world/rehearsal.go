@@ -42,6 +42,9 @@ type stage struct {
 
 var errOtherOutline = errors.New("the seed has drawn another outline")
 
+var errChangingOutline = errors.New("workload: two calls of the setup with one seed have passed different requests or functions to Add; " +
+	"they must not depend on state that outlives a run, such as a counter")
+
 // Rehearsal returns what the rehearsal with an outline has shown. The outline is not empty, and says what the rehearsal depends on.
 // If isRunning is true, this run is the rehearsal. The setup's clients must then fill in the result, and stop the simulation.
 func (w *World) Rehearsal(outline string) (r *Rehearsal, isRunning bool) {

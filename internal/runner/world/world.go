@@ -61,6 +61,7 @@ type Recipe struct {
 	isRehearsal    bool
 	wantedOutline  string // of the rehearsal
 	isForSmall     bool   // the rehearsal serves small seeds
+	hasRehearsed   bool   // this run has waited for a rehearsal
 	onFirstProgram func()
 }
 
