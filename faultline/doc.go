@@ -51,7 +51,7 @@
 // values. The output says what failed and what the failure needs. It has a command that replays the seed,
 // and the path of an artifact directory with report.txt and timeline.html.
 //
-// One passing seed and every failing seed run twice. If the runs differ, the failure shows the first record
+// The first seed and every failing seed run twice. If the runs differ, the failure shows the first record
 // that differs. An event that never ends is reported with its stack after Options.Timeout.
 //
 // # Pinned failures

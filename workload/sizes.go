@@ -239,7 +239,7 @@ func drawLargeSize(r *rand.Rand, limit int) int {
 func (c *cluster) remarkOnSize(o sizable) int {
 	shown := c.lessons.capacities[o.name()]
 	size := shown.largest
-	text := fmt.Sprintf("the values of %s have up to %s bytes", o.name(), human.Grouped(size))
+	text := fmt.Sprintf("the values of %s may have up to %s bytes", o.name(), human.Grouped(size))
 	switch {
 	case c.opt.LargestValue > 0 && c.opt.LargestValue <= smallestLargeValue, !c.lessons.isComplete:
 		return 0

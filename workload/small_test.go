@@ -41,13 +41,14 @@ func TestSmallSeedsHaveNothingCostly(t *testing.T) {
 	}
 }
 
-// TestDeterminismIsCheckedAfterTheSmallSeeds has a budget that ends with the first seed.
+// TestDeterminismIsCheckedAfterTheSmallSeeds has state that changes only once, in the first seed. The budget ends with that seed.
 func TestDeterminismIsCheckedAfterTheSmallSeeds(t *testing.T) {
 	if os.Getenv("IS_CHILD") != "" {
-		var setups time.Duration
+		var delay time.Duration
 		faultline.Run(t, faultline.Options{}, func(w *faultline.World) {
-			setups++
-			w.Sim().After(setups, func() {})
+			if run.IsSmall(w.Seed()) {
+				w.Sim().After(delay, func() { delay = time.Second })
+			}
 			workload.Add(w, workload.Options{}, newStore(w, design{}).counter())
 		})
 		return

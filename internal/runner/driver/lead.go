@@ -7,6 +7,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/postmortem"
 	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/search"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -15,14 +16,35 @@ import (
 type leadRun struct {
 	job  job
 	end  kernel.Result
-	done bool // it was compared
+	done bool // a difference was reported
+
+	isDue bool     // it has yet to run again in this process
+	again *verdict // of that run; may be nil
 }
 
 // noteLead remembers the first seed, unless determinism is not to be checked.
 func (s *Sweep) noteLead(j job, x *run.Result) {
 	if j.leadSeed && s.Env.Rerun != env.RerunNone {
-		s.lead = &leadRun{job: j, end: x.End}
+		s.lead = &leadRun{job: j, end: x.End, isDue: s.repeatsLater(j, x)}
 	}
+}
+
+// repeatsLater reports whether the second run of the first seed waits until the small seeds are over, because they find bugs.
+func (c *State) repeatsLater(j job, x *run.Result) bool {
+	return c.Env.Rerun == env.RerunFirst && c.policy.BeginsSmall && search.StaysSmall(j.run.Seed, x.System.Budget)
+}
+
+// repeatLeadBefore makes that second run, and reports true, if r is the first full seed.
+func (s *Sweep) repeatLeadBefore(t *testing.T, r *search.Run) bool {
+	t.Helper()
+	if s.lead == nil || !s.lead.isDue || r.Kind != search.Random || run.IsSmall(r.Name.Seed) {
+		return false
+	}
+	config := s.recipe(s.lead.job)
+	config.Silent = true
+	x := s.runner.try(t, config)
+	s.lead.isDue, s.lead.again = false, &verdict{End: x.End, Timeout: x.TimeoutReason != ""}
+	return true
 }
 
 // disagree makes a run that has passed here, and was another one in a worker, a failure.
@@ -38,17 +60,20 @@ func (rn *runner) disagree(t *testing.T, r run.Config, x *run.Result, v *verdict
 	}
 }
 
-// checkWorkerHash reports a failure if the first seed has run otherwise in a worker. It returns
+// checkLead reports a failure if the first seed has run otherwise later, or in a worker. It returns
 // true as long as nothing else is known.
-func (s *Sweep) checkWorkerHash() bool {
+func (s *Sweep) checkLead() bool {
 	s.T.Helper()
-	if !s.workerHashDiffers() {
+	v, name := s.otherLead(), "first seed in another process"
+	if v == nil {
 		return true
 	}
-	v := s.workers.leadVerdict()
+	if v == s.lead.again {
+		name = "first seed again"
+	}
 	s.lead.done = true
 	s.workers.close() // what follows needs the processors
-	return s.T.Run("first seed in another process", func(t *testing.T) {
+	return s.T.Run(name, func(t *testing.T) {
 		r := s.recipe(s.lead.job)
 		x := s.runner.try(t, r)
 		if x.Failure == nil {
@@ -58,9 +83,16 @@ func (s *Sweep) checkWorkerHash() bool {
 	})
 }
 
-// workerHashDiffers reports whether a worker has run the first seed otherwise, and nobody knows
-// yet.
-func (s *Sweep) workerHashDiffers() bool {
-	v := s.workers.leadVerdict()
-	return v != nil && !s.lead.done && !v.Timeout && v.End.Hash != s.lead.end.Hash
+// otherLead returns the verdict on a run of the first seed that differs from its first run. It returns nil if there is none, or if
+// that is reported.
+func (s *Sweep) otherLead() *verdict {
+	if s.lead == nil || s.lead.done {
+		return nil
+	}
+	for _, v := range []*verdict{s.lead.again, s.workers.leadVerdict()} {
+		if v != nil && !v.Timeout && v.End.Hash != s.lead.end.Hash {
+			return v
+		}
+	}
+	return nil
 }

@@ -113,6 +113,7 @@ func (l *loop) attempt(t *testing.T, r *search.Run) *attempt {
 	if l.Env.OwnSeeds() && !l.sweep.onlyFinds {
 		l.sweep.findings.update(t, l.plan)
 	}
+	endsSmallSeeds := l.sweep.repeatLeadBefore(t, r)
 	a := &attempt{job: l.jobOf(r), verdict: l.askWorkers(r)}
 	var cpu time.Duration
 	switch {
@@ -134,8 +135,8 @@ func (l *loop) attempt(t *testing.T, r *search.Run) *attempt {
 	l.sweep.runs++
 	l.sweep.hasBatches = l.sweep.hasBatches || l.policy.Searches.HasEndless(a.outcome.Fitting)
 	l.Summary.Longest = max(l.Summary.Longest, a.took)
-	if l.isWatched(r) {
-		l.search.Watchdog.charge(r, cpu, l.sweep.runs)
+	if l.isWatched(r) && !endsSmallSeeds { // that run has a rehearsal of its own, like the first run
+		l.search.Watchdog.charge(cpu, l.sweep.runs)
 		l.showProgress()
 	}
 	return a
@@ -169,7 +170,7 @@ func (l *loop) runJob(t *testing.T, r *search.Run, a *attempt, j job, patience t
 	config := surveying(r, a.recipe)
 	config.Silent, config.Patience = a.job.nearPin, patience
 	a.run = l.runner.try(t, config)
-	if l.runsTwice(r, a.run) {
+	if l.runsTwice(r, a) {
 		a.run = l.runner.repeat(t, config, a.run)
 	}
 	a.outcome = search.OutcomeOf(r, a.run)
@@ -211,13 +212,13 @@ func surveying(r *search.Run, c run.Config) run.Config {
 	return c
 }
 
-// runsTwice reports whether a run that has ended with x is made again, to check that the test is deterministic.
-func (l *loop) runsTwice(r *search.Run, x *run.Result) bool {
-	if x.Failure != nil || x.SetupErr != nil {
+// runsTwice reports whether a job that has passed runs again at once, to check that the test is deterministic.
+func (l *loop) runsTwice(r *search.Run, a *attempt) bool {
+	if a.run.Failure != nil || a.run.SetupErr != nil {
 		return false
 	}
-	checksOwnSeeds := l.Env.Rerun == env.RerunFirst && l.sweep.jobs.whole && !l.sweep.onlyFinds
-	return l.Env.Rerun == env.RerunAll || checksOwnSeeds && r.RunsTwice(x)
+	isDue := a.job.leadSeed && !r.Heavy && !l.repeatsLater(a.job, a.run)
+	return l.Env.Rerun == env.RerunAll || l.Env.Rerun == env.RerunFirst && isDue
 }
 
 // runEnumerated makes an enumerated run. If the run fails, its job becomes an ordinary replay.

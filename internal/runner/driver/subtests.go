@@ -28,7 +28,7 @@ func (l *loop) runAll() {
 	hasBegun := map[*search.Search]bool{}
 	for r := l.next(); r != nil; r = l.next() {
 		switch {
-		case !l.sweep.checkWorkerHash():
+		case !l.sweep.checkLead():
 			l.isOver = !l.Options.KeepGoing
 		case r.Kind == search.Enumerated:
 			l.runShared(enumerationSubtest, l.concludeEnumerated)
@@ -130,7 +130,7 @@ func (l *loop) runShared(name string, conclude func(*testing.T, *search.Run, *at
 	passed := l.T.Run(name, func(t *testing.T) {
 		for r := first; r != nil && r.Kind == first.Kind && r.Search == first.Search; r = l.next() {
 			a := l.attempt(t, r)
-			if a == nil || !conclude(t, r, a) || l.sweep.workerHashDiffers() {
+			if a == nil || !conclude(t, r, a) || l.sweep.otherLead() != nil {
 				break
 			}
 		}

@@ -143,7 +143,7 @@ func (s *Sweep) Run() (unavailable *run.SkipError) {
 		return s.unavailable
 	}
 	if !s.T.Failed() {
-		s.checkWorkerHash()
+		s.checkLead()
 	}
 	s.workers.close()
 	s.workers.reportLost(s.T)

@@ -6,11 +6,9 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/run"
 )
 
-// A small seed finds most bugs of a workload sooner, see [run.IsSmall]. So if the first seed is small, and shows a workload,
-// the seeds of the early laps are small too. The seed that follows them checks determinism, because it reaches more code.
-
-// staysSmall reports whether small seeds follow a seed. budget is what its system has asked for, as only a workload does.
-func staysSmall(seed uint64, budget time.Duration) bool { return run.IsSmall(seed) && budget > 0 }
+// StaysSmall reports whether the seeds of the early laps are small, because they find most bugs of a workload sooner. That is so if
+// the first seed is small, and its system has asked for a budget, as only a workload does. A full seed follows them at any budget.
+func StaysSmall(first uint64, budget time.Duration) bool { return run.IsSmall(first) && budget > 0 }
 
 // smallSeeds takes the next seeds from a list, and makes them small.
 type smallSeeds struct{ *seeds }
@@ -22,13 +20,8 @@ func (s smallSeeds) Next(left time.Duration) *Run {
 	return s.Ahead(0)
 }
 
-func (s smallSeeds) Learn(o *Outcome) {
-	s.seeds.Learn(o)
-	s.checker = s.next
-}
-
 func (s smallSeeds) Ahead(n int) *Run {
 	r := s.seeds.Ahead(n)
-	r.Name.Seed, r.ChecksDeterminism = run.Small(r.Name.Seed), false
+	r.Name.Seed = run.Small(r.Name.Seed)
 	return r
 }

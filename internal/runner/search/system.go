@@ -130,8 +130,9 @@ func (s *scheduler) strategyOf(search *Search) *systematic {
 // laterRows returns the rows that follow the first seed.
 func (s *scheduler) laterRows() (rows []row) {
 	s.adoptBudget()
-	if s.rest.isOpen && staysSmall(s.Seed(0).Seed, s.first.budget) {
-		s.staySmall()
+	if s.rest.isOpen && StaysSmall(s.Seed(0).Seed, s.first.budget) {
+		s.staysSmall, s.leastSeeds = true, 2 // the first seed, and a full seed
+		s.rest.end = max(s.rest.end, s.leastSeeds)
 	}
 	if s.OnlySites() {
 		s.rest.isNeedless = s.hasSearch
@@ -203,12 +204,6 @@ func (s *scheduler) adoptBudget() {
 	if s.rest.isOpen && s.Enumerates {
 		s.Seeds, s.rest.end = env.MaxSeeds, env.MaxSeeds
 	}
-}
-
-// staySmall makes the seeds of the early laps small. One full seed follows them at any budget.
-func (s *scheduler) staySmall() {
-	s.staysSmall, s.leastSeeds = true, 2
-	s.rest.checker, s.rest.end = s.rest.next, max(s.rest.end, s.leastSeeds)
 }
 
 // applies reports whether the first seed has met the condition of a table. If go test has left that seed out, it has

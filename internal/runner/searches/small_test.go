@@ -13,7 +13,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/searches/failovers"
 )
 
-// TestSmallSeedsComeFirst writes "s" for a small seed, and a dot for a full seed. A 2 follows the seed that runs twice.
+// TestSmallSeedsComeFirst writes "s" for a small seed, and a dot for a full seed.
 func TestSmallSeedsComeFirst(t *testing.T) {
 	const ofWorkload = 200 * time.Second
 	for name, c := range map[string]struct {
@@ -22,12 +22,12 @@ func TestSmallSeedsComeFirst(t *testing.T) {
 		failovers     string
 		want          string
 	}{
-		"a cluster":           {first: run.Small(1), asked: ofWorkload, failovers: "FFFFFFFFFFfff", want: `^s[sF]{6,20}\.2[.f]+$`},
-		"a single server":     {first: run.Small(1), asked: ofWorkload, want: `^s{5,8}\.2\.+$`},
-		"a tiny budget":       {first: run.Small(1), asked: ofWorkload, budget: time.Microsecond, want: `^s\.2$`},
-		"a large first round": {first: run.Small(1), asked: ofWorkload, failovers: strings.Repeat("F", 999), want: `^s[sF]+\.2$`},
-		"no workload":         {first: run.Small(1), failovers: "FFF", want: `^s2[.F]+$`},
-		"a full first seed":   {first: 1, asked: ofWorkload, failovers: "FFF", want: `^\.2[.F]+$`},
+		"a cluster":           {first: run.Small(1), asked: ofWorkload, failovers: "FFFFFFFFFFfff", want: `^s[sF]{6,20}\.[.f]+$`},
+		"a single server":     {first: run.Small(1), asked: ofWorkload, want: `^s{5,8}\.\.+$`},
+		"a tiny budget":       {first: run.Small(1), asked: ofWorkload, budget: time.Microsecond, want: `^s\.$`},
+		"a large first round": {first: run.Small(1), asked: ofWorkload, failovers: strings.Repeat("F", 999), want: `^s[sF]+\.$`},
+		"no workload":         {first: run.Small(1), failovers: "FFF", want: `^s[.F]+$`},
+		"a full first seed":   {first: 1, asked: ofWorkload, failovers: "FFF", want: `^\.[.F]+$`},
 	} {
 		seed := func(i int) artifact.Run {
 			if i == 0 {
@@ -39,8 +39,10 @@ func TestSmallSeedsComeFirst(t *testing.T) {
 		p := withLetters(ForRun(), &made, map[*search.Search]string{failovers.Search: c.failovers}).
 			Plan(search.Settings{Budget: c.budget, Seed: seed, Seeds: env.MaxSeeds, Enumerates: true})
 		for r := p.Next(); r != nil; r = p.Next() {
-			if r.Kind == search.Random {
-				made.WriteString(signOf(r, &run.Result{System: &run.System{Budget: c.asked}}))
+			if run.IsSmall(r.Name.Seed) {
+				made.WriteByte('s')
+			} else if r.Kind == search.Random {
+				made.WriteByte('.')
 			}
 			p.Learn(&search.Outcome{Work: time.Second, Budget: c.asked})
 		}
@@ -48,17 +50,6 @@ func TestSmallSeedsComeFirst(t *testing.T) {
 			t.Errorf("%s: the runs are %s, want %s", name, &made, c.want)
 		}
 	}
-}
-
-func signOf(seed *search.Run, x *run.Result) string {
-	sign := "."
-	if run.IsSmall(seed.Name.Seed) {
-		sign = "s"
-	}
-	if seed.RunsTwice(x) {
-		sign += "2"
-	}
-	return sign
 }
 
 func TestReplayOfASmallSeedMakesOneRun(t *testing.T) {
