@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/workload"
@@ -43,20 +44,28 @@ func TestSmallSeedsHaveNothingCostly(t *testing.T) {
 
 // TestDeterminismIsCheckedAfterTheSmallSeeds has state that changes only once, in the first seed. The budget ends with that seed.
 func TestDeterminismIsCheckedAfterTheSmallSeeds(t *testing.T) {
-	if os.Getenv("IS_CHILD") != "" {
+	if effect := os.Getenv("IS_CHILD"); effect != "" {
 		var delay time.Duration
-		faultline.Run(t, faultline.Options{}, func(w *faultline.World) {
+		faultline.Run(t, faultline.Options{Timeout: 5 * time.Second}, func(w *faultline.World) {
 			if run.IsSmall(w.Seed()) {
-				w.Sim().After(delay, func() { delay = time.Second })
+				w.Sim().After(delay, func() {
+					if delay > 0 && effect == "hang" {
+						time.Sleep(time.Hour)
+					}
+					delay = time.Second
+				})
 			}
 			workload.Add(w, workload.Options{}, newStore(w, design{}).counter())
+			w.Faults(fault.None()) // so no failover has the first seed
 		})
 		return
 	}
-	child := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
-	child.Env = append(child.Environ(), "IS_CHILD=1", "FAULTLINE_ARTIFACTS=off", "FAULTLINE_BUDGET=1ms")
-	output, err := child.CombinedOutput()
-	if err == nil || !strings.Contains(string(output), "differs after other runs") {
-		t.Errorf("the test ends with %v, want a failure of the check of determinism\n%s", err, output)
+	for _, effect := range []string{"delay", "hang"} {
+		child := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
+		child.Env = append(child.Environ(), "IS_CHILD="+effect, "FAULTLINE_ARTIFACTS=off", "FAULTLINE_BUDGET=1ms")
+		output, err := child.CombinedOutput()
+		if err == nil || !strings.Contains(string(output), "--- FAIL: "+t.Name()+"/first_seed_again") {
+			t.Errorf("with a %s, the test ends with %v; want the second run of the first seed to fail\n%s", effect, err, output)
+		}
 	}
 }

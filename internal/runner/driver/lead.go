@@ -29,12 +29,13 @@ func (s *Sweep) noteLead(j job, x *run.Result) {
 	}
 }
 
-// repeatsLater reports whether the second run of the first seed waits until the small seeds are over, because they find bugs.
+// repeatsLater reports whether the second run of the first seed waits until the small seeds are over. They then find
+// their bugs one run sooner.
 func (c *State) repeatsLater(j job, x *run.Result) bool {
 	return c.Env.Rerun == env.RerunFirst && c.policy.BeginsSmall && search.StaysSmall(j.run.Seed, x.System.Budget)
 }
 
-// repeatLeadBefore makes that second run, and reports true, if r is the first full seed.
+// repeatLeadBefore makes that second run if r is the first full seed. It reports whether it has.
 func (s *Sweep) repeatLeadBefore(t *testing.T, r *search.Run) bool {
 	t.Helper()
 	if s.lead == nil || !s.lead.isDue || r.Kind != search.Random || run.IsSmall(r.Name.Seed) {
@@ -43,7 +44,8 @@ func (s *Sweep) repeatLeadBefore(t *testing.T, r *search.Run) bool {
 	config := s.recipe(s.lead.job)
 	config.Silent = true
 	x := s.runner.try(t, config)
-	s.lead.isDue, s.lead.again = false, &verdict{End: x.End, Timeout: x.TimeoutReason != ""}
+	isCutOff := x.System == nil && s.runner.outOfTime() // any other hang is a difference
+	s.lead.isDue, s.lead.again = false, &verdict{End: x.End, Timeout: isCutOff}
 	return true
 }
 
@@ -64,7 +66,7 @@ func (rn *runner) disagree(t *testing.T, r run.Config, x *run.Result, v *verdict
 // true as long as nothing else is known.
 func (s *Sweep) checkLead() bool {
 	s.T.Helper()
-	v, name := s.otherLead(), "first seed in another process"
+	v, name := s.differingRepeat(), "first seed in another process"
 	if v == nil {
 		return true
 	}
@@ -83,9 +85,9 @@ func (s *Sweep) checkLead() bool {
 	})
 }
 
-// otherLead returns the verdict on a run of the first seed that differs from its first run. It returns nil if there is none, or if
-// that is reported.
-func (s *Sweep) otherLead() *verdict {
+// differingRepeat returns the verdict on a repeat of the first seed that has had another trace. It returns nil if there is none,
+// or if the difference has been reported.
+func (s *Sweep) differingRepeat() *verdict {
 	if s.lead == nil || s.lead.done {
 		return nil
 	}

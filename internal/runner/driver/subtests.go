@@ -130,7 +130,7 @@ func (l *loop) runShared(name string, conclude func(*testing.T, *search.Run, *at
 	passed := l.T.Run(name, func(t *testing.T) {
 		for r := first; r != nil && r.Kind == first.Kind && r.Search == first.Search; r = l.next() {
 			a := l.attempt(t, r)
-			if a == nil || !conclude(t, r, a) || l.sweep.otherLead() != nil {
+			if a == nil || !conclude(t, r, a) || l.sweep.differingRepeat() != nil {
 				break
 			}
 		}
