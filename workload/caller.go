@@ -87,7 +87,7 @@ func (c *caller) call(round int, op operation, node string) result {
 }
 
 func (c *caller) callOnce(round int, op operation, node string) (r result) {
-	in := input{node, op.args}
+	in := input{Node: node, Args: op.args, worth: op.worth}
 	var recorded clients.Op
 	var before activity
 	c.simulator(func() {

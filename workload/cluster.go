@@ -245,6 +245,12 @@ func (c *cluster) after(node string) string {
 	return names[(slices.Index(names, node)+1)%len(names)]
 }
 
+// showsProgress reports whether an operation is a confirmed write that has needed a working cluster. The search of
+// failovers measures a takeover by the same rule.
+func (c *cluster) showsProgress(op *history.Operation) bool {
+	return c.parts.Plan.Writes.ShowsProgress(op)
+}
+
 // operationsOf returns the history of an object.
 func (c *cluster) operationsOf(o object) (ops []*history.Operation) {
 	for _, r := range c.records {

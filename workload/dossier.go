@@ -382,7 +382,7 @@ func (d *dossier) failedCalls() (ops []*history.Operation) {
 // some writes still succeed, as in another shard, and it returns nil.
 func (d *dossier) lastSuccess(failed []run.Call) (write *history.Operation) {
 	for _, r := range d.cluster.records {
-		if r.isWrite && r.Status == history.OK && (write == nil || byReturn(r.Operation, write) > 0) {
+		if d.showsProgress(r.Operation) && (write == nil || byReturn(r.Operation, write) > 0) {
 			write = r.Operation
 		}
 	}

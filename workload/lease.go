@@ -9,9 +9,12 @@ import (
 )
 
 // keeps reports whether an owner never releases its lease. It relies on the lease to its end, and then abandons it. Half of the
-// runs have no such owner, because a long lease lets little else happen.
+// runs have no such owner, because a long lease lets little else happen. Neither has the rehearsal, which measures the takeover.
 func (l *lock) keeps(owner string) bool {
-	return l.Lease > 0 && owner != "" && l.keepers.Below(0, 2) == 0 && l.keepers.Below(kernel.KeyOf(owner), 4) == 0
+	if l.Lease == 0 || owner == "" || l.cluster.outages == nil {
+		return false
+	}
+	return l.keepers.Below(0, 2) == 0 && l.keepers.Below(kernel.KeyOf(owner), 4) == 0
 }
 
 // contest tries to acquire a lease that is kept, ever closer to its end. It reports whether that has succeeded. Otherwise it gives the

@@ -14,6 +14,7 @@ import (
 	"github.com/hmdsefi/faultline/check"
 	"github.com/hmdsefi/faultline/check/linear"
 	"github.com/hmdsefi/faultline/history"
+	"github.com/hmdsefi/faultline/internal/runner/takeover"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -22,7 +23,8 @@ import (
 //
 // No two owners may hold it at once, so the level [Eventual] does not apply. At the level [StaleReads], Holder may be stale.
 type Lock struct {
-	// Acquire tries once to take the lock. If the lock is held, it returns an error that [Refused] has marked. token is the fencing
+	// Acquire tries once to take the lock. If the lock is held, it returns an error that [Refused] has marked. A server must not
+	// wait for the lock beyond the call's timeout, because only a confirmed Acquire shows progress. token is the fencing
 	// token, which must grow from one owner to the next. It is 0 if the lock has no tokens. Required.
 	Acquire func(c Call, owner string) (token int64, err error)
 	// Release frees the lock if the owner holds it. It also succeeds if the owner does not. Required.
@@ -66,7 +68,7 @@ type lock struct {
 	cluster *cluster
 	keepers kernel.Stream
 	holder  string   // the owner that clients believe to hold the lock; may be empty
-	unsure  []string // owners whose Acquire has an unknown outcome, and so may take effect at any time
+	unsure  []string // owners whose Acquire has an unknown outcome, and so may take effect at any time; the last is released next
 	isBusy  bool     // the last Acquire was refused
 }
 
@@ -106,9 +108,47 @@ func (l *lock) acquire(id string) operation {
 	return op
 }
 
+// release is in vain if its owner does not hold the lock, and clients can seldom rule that out. So only an acquire shows progress.
 func (l *lock) release(owner string) operation {
 	call := withoutOutput(func(c Call) error { return l.Release(c, owner) })
-	return operation{object: l, function: releaseFunction, args: element(owner), call: call}
+	return operation{object: l, function: releaseFunction, args: element(owner), call: call, worth: takeover.InVain}
+}
+
+// releaseForNobody releases the lock for an owner that has never held it. It stands in for an acquire while an owner keeps its lease,
+// because nothing else can show progress for up to minutes.
+func (l *lock) releaseForNobody(id string) operation {
+	op := l.release(unique(ownerPrefix, id))
+	if l.keeps(l.holder) {
+		op.worth = takeover.Telling
+	}
+	return op
+}
+
+// compete acquires the lock, unless that could spoil a probe.
+func (l *lock) compete(id string) operation {
+	if l.cluster.progress.isProbingLock() {
+		return l.releaseForNobody(id)
+	}
+	return l.acquire(id)
+}
+
+// reclaim releases the lock for each owner that may hold it, and then acquires it. A working server confirms all of that.
+func (l *lock) reclaim(id string) operation {
+	if l.keeps(l.holder) {
+		return l.releaseForNobody(id)
+	}
+	op := l.acquire(id)
+	for _, owner := range l.possibleHolders() {
+		next := op
+		op = l.release(owner)
+		op.then = func(*history.Operation) *operation {
+			if l.cluster.now() >= l.cluster.quiet() {
+				return nil
+			}
+			return &next
+		}
+	}
+	return op
 }
 
 func (l *lock) read() operation {
@@ -123,34 +163,39 @@ func (l *lock) random(r *rand.Rand, id string) operation {
 	case n < 3 && l.Holder != nil:
 		return l.read()
 	case n < 7:
-		return l.acquire(id)
+		return l.compete(id)
 	}
 	return l.write(r, id, false)
 }
 
 // write releases the lock if some owner may hold it, and acquires it otherwise. A burst only releases it for owners that
 // have never held it, because each acquire with an unknown outcome can block the lock.
-// Such releases show that the system makes progress only while an owner keeps its lease, because nothing else can then.
 func (l *lock) write(r *rand.Rand, id string, isBulk bool) operation {
-	isKept := l.keeps(l.holder)
-	if o := l.cluster.outages; !isKept && l.holder != "" && o.keepsLock() {
-		isKept, o.keptAt = true, o.now()
+	if o := l.cluster.outages; l.holder != "" && !l.keeps(l.holder) && o.keepsLock() {
+		o.keptAt = o.now()
+		op := l.challenge(r, id, isBulk)
+		if len(l.cluster.objects) == 1 {
+			op.worth = takeover.HeldBack
+		}
+		return op
 	}
 	switch {
-	case isBulk, isKept && r.IntN(2) == 0:
-		op := l.release(unique(ownerPrefix, id))
-		op.isInVain = !l.keeps(l.holder)
-		return op
-	case isKept:
-		return l.acquire(id)
+	case isBulk, l.keeps(l.holder):
+		return l.challenge(r, id, isBulk)
 	case l.holder != "":
 		return l.release(l.holder)
 	case l.isBusy && len(l.unsure) > 0:
-		last := l.unsure[len(l.unsure)-1]
-		l.unsure = slices.Insert(l.unsure[:len(l.unsure)-1], 0, last)
-		return l.release(last)
+		return l.release(l.unsure[len(l.unsure)-1])
 	}
-	return l.acquire(id)
+	return l.compete(id)
+}
+
+// challenge returns a write that must not end the present hold.
+func (l *lock) challenge(r *rand.Rand, id string, isBulk bool) operation {
+	if isBulk || r.IntN(2) == 0 {
+		return l.releaseForNobody(id)
+	}
+	return l.compete(id)
 }
 
 func (l *lock) learn(op *history.Operation) {
@@ -165,6 +210,9 @@ func (l *lock) learn(op *history.Operation) {
 	case op.Function == releaseFunction.name && isOK:
 		if l.isBusy = false; owner == l.holder {
 			l.holder = ""
+		}
+		if i := slices.Index(l.unsure, owner); i >= 0 {
+			l.unsure = slices.Insert(slices.Delete(l.unsure, i, i+1), 0, owner)
 		}
 	case isOK && l.holder == "" && slices.Contains(l.unsure, outputOf[hold](op).Owner):
 		l.holder = outputOf[hold](op).Owner
@@ -236,18 +284,24 @@ func (l *lock) finish(a *audit) verdict {
 
 // possibleHolders returns the owners that may hold the lock if it keeps its promise, and that are willing to release it.
 func (l *lock) possibleHolders() []string {
-	isHeld := map[string]bool{}
+	acquires := map[string]*history.Operation{}
 	for _, op := range l.cluster.operationsOf(l) {
 		if owner := elementOf(op); op.Function == acquireFunction.name && op.Status != history.Fail {
-			isHeld[owner] = true
-		} else if op.Function == releaseFunction.name && op.Status == history.OK && l.cluster.mustLast(op) && !slices.Contains(l.unsure, owner) {
-			delete(isHeld, owner)
+			acquires[owner] = op
+		} else if op.Function == releaseFunction.name && l.hasFreed(op, acquires[owner]) {
+			delete(acquires, owner)
 		}
 	}
 	if l.keeps(l.holder) {
-		delete(isHeld, l.holder)
+		delete(acquires, l.holder)
 	}
-	return slices.Sorted(maps.Keys(isHeld))
+	return slices.Sorted(maps.Keys(acquires))
+}
+
+// hasFreed reports whether a release has ended a hold for good. It can overtake an acquire that is not confirmed yet. acquire may be nil.
+func (l *lock) hasFreed(release, acquire *history.Operation) bool {
+	isAfterGrant := acquire != nil && acquire.Status == history.OK && acquire.Return.Event < release.Invoke.Event
+	return isAfterGrant && release.Status == history.OK && l.cluster.mustLast(release)
 }
 
 func (l *lock) checkWritten(ops operations) error {

@@ -39,14 +39,16 @@ func TestReleaseInVainShowsNoProgress(t *testing.T) {
 		return fault.Fault{Kind: fault.Pause, At: at, For: lasts, Target: fault.Target{Nodes: []string{node}}}
 	}
 	for name, c := range map[string]struct {
-		takeover    time.Duration
-		opt         workload.Options
-		least, most int // seeds that fail
+		takeover time.Duration
+		isSilent bool // the outcome of an Acquire without a leader is unknown
+		opt      workload.Options
+		want     int // seeds that fail
 	}{
-		// Clients cannot tell whether a release is in vain if the outcome of the owner's Acquire is unknown.
-		"no takeover":     {time.Hour, workload.Options{Takeover: time.Second}, seeds * 2 / 3, seeds},
-		"a slow takeover": {40 * time.Second, workload.Options{}, 0, 0},
-		"a tight bound":   {34 * time.Second, workload.Options{Takeover: time.Second, Within: 40 * time.Second}, 0, 0},
+		"no takeover":                {takeover: time.Hour, opt: workload.Options{Takeover: time.Second}, want: seeds},
+		"no takeover, in silence":    {takeover: time.Hour, isSilent: true, opt: workload.Options{Takeover: time.Second}, want: seeds},
+		"a slow takeover":            {takeover: 40 * time.Second},
+		"a slow and silent takeover": {takeover: 40 * time.Second, isSilent: true},
+		"a tight bound":              {takeover: 34 * time.Second, opt: workload.Options{Takeover: time.Second, Within: 40 * time.Second}},
 	} {
 		setup := func(w *faultline.World) {
 			var lastSeen time.Duration // n1
@@ -55,10 +57,13 @@ func TestReleaseInVainShowsNoProgress(t *testing.T) {
 					lastSeen = f.now()
 				}
 				isInVain := request.Do == "release" && request.Value != f.agreed.holder
-				if away := f.now() - lastSeen; away > 0 && away < c.takeover && !isInVain {
-					return reply{Refusal: "no leader"}
+				switch away := f.now() - lastSeen; {
+				case away == 0 || away >= c.takeover || isInVain:
+					return f.apply(request)
+				case c.isSilent && f.node.Name() == "n2":
+					return silence
 				}
-				return f.apply(request)
+				return reply{Refusal: "no leader"}
 			})
 			workload.Add(w, c.opt, store.workloads("lock-alone")...)
 			w.Faults(fault.None())
@@ -75,8 +80,37 @@ func TestReleaseInVainShowsNoProgress(t *testing.T) {
 				failed++
 			}
 		}
-		if failed < c.least || failed > c.most {
-			t.Errorf("%s: %d seeds fail, want %d to %d", name, failed, c.least, c.most)
+		if failed != c.want {
+			t.Errorf("%s: %d seeds fail, want %d", name, failed, c.want)
+		}
+	}
+}
+
+// TestUnknownOwnerIsNoStall has a correct store that confirms no Acquire for a while. One of the first takes effect much later, when
+// clients have already released the lock for each of these owners.
+func TestUnknownOwnerIsNoStall(t *testing.T) {
+	const from, until, takesEffectAt = time.Second, 9 * time.Second, 30 * time.Second
+	setup := func(w *faultline.World) {
+		var late []command
+		store := addFronts(w, func(f *front, c command) reply {
+			if c.Do == "acquire" && from < f.now() && f.now() < until && f.node.Sim().Node("n3").Boot() > 1 {
+				late = append(late, c)
+				return reply{Failure: "the outcome is unknown"}
+			}
+			if len(late) > 0 && f.now() > takesEffectAt && f.agreed.holder == "" {
+				f.apply(late[len(late)/2])
+				late = nil
+			}
+			return f.apply(c)
+		})
+		workload.Add(w, workload.Options{Takeover: time.Second, Within: 10 * time.Second}, store.workloads("lock-alone")...)
+		w.Faults(fault.None())
+		w.Script(fault.Fault{Kind: fault.Kill, At: from, For: time.Millisecond, Target: fault.Target{Nodes: []string{"n3"}}})
+	}
+	for seed := range uint64(10) {
+		out, err := faultline.Once(faultline.Options{Duration: 2 * time.Minute}, seed+1, setup)
+		if err != nil || out.Failure != nil {
+			t.Fatalf("seed %d: %v, %v", seed+1, err, out.Failure)
 		}
 	}
 }

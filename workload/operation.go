@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 
 	"github.com/hmdsefi/faultline/history"
+	"github.com/hmdsefi/faultline/internal/runner/takeover"
 )
 
 // Workload is [Keys], [Counter], [Log], [Queue], [Lock], [Set], [Stream], [Transactions], [Admin] or [Members].
@@ -55,8 +56,8 @@ type operation struct {
 	call     func(Call) (output any, err error)
 	readBack *operation // shows the effect of a write; may be nil
 
-	// isInVain says that the write changes nothing. A server may confirm it alone, so it shows no progress.
-	isInVain bool
+	// worth says whether the success of a write shows progress, and so a takeover.
+	worth takeover.Worth
 	// substitute takes the place of an anonymous write. Its outcome shows later, or it changes nothing.
 	substitute *operation
 	// accesses returns what a transaction has read and written. It is nil for other operations.
@@ -76,7 +77,7 @@ func (op operation) value() string { return op.args.values()[0] }
 type function struct {
 	name    string // in the history
 	field   string // in the user's test, such as "Keys.Put"
-	isWrite bool   // its success shows that the system makes progress
+	isWrite bool   // its success can show that the system makes progress
 
 	isRepeatable   bool // its output does not depend on the state, see [Deduplicated]
 	isContended    bool // a healthy server may refuse it because of other clients
@@ -99,7 +100,12 @@ type valued interface {
 type input struct {
 	Node string
 	Args arguments `json:",omitempty"`
+
+	worth takeover.Worth
 }
+
+// Worth is for [takeover.Writes].
+func (in input) Worth() takeover.Worth { return in.worth }
 
 // String is like "k0 = k0-c2-17z at n1".
 func (in input) String() string {

@@ -40,6 +40,7 @@ type outages struct {
 	hasWritten bool   // a write has begun in the period, and has succeeded
 	backlog    int    // writes that follow that write
 	isSilent   bool   // clients do nothing more after the backlog
+	isFinal    bool   // no fault ends before the quiet phase
 
 	restEnds time.Duration // when that silence ends; 0 if it lasts for the whole period
 
@@ -191,6 +192,7 @@ func (o *outages) beginPeriod(isFirst bool) {
 	o.period++
 	o.forgiveEvasions()
 	o.began, o.stirredAt, o.hasWritten, o.backlog = now, now, false, 0
+	o.isFinal = o.faultsLastUntilQuiet()
 	for server := range o.servers {
 		if o.away[server] = o.isAway(server); !o.away[server] {
 			o.missed[server] = 0
@@ -216,10 +218,18 @@ func (o *outages) beginPeriod(isFirst bool) {
 	}
 }
 
+// faultsLastUntilQuiet reports whether there are faults, and none of them ends before the quiet phase.
+func (o *outages) faultsLastUntilQuiet() bool {
+	active := o.world.Active()
+	endsEarlier := func(f fault.Fault) bool { return f.For > 0 && f.At+f.For < o.quiet()-o.times.tick }
+	return len(active) > 0 && !slices.ContainsFunc(active, endsEarlier)
+}
+
 // keepsLock reports whether the owner of a lock keeps it for now, so that its hold outlasts a failover or a restart. That is so in
-// half of the periods after the first. o is nil in the rehearsal.
+// half of the periods after the first. An outage that lasts until the quiet phase has no such owner, because searches measure the
+// takeover in it. o is nil in the rehearsal.
 func (o *outages) keepsLock() bool {
-	if o == nil || o.period <= 1 || o.now() >= min(o.quiet(), o.keepingEnds()) {
+	if o == nil || o.period <= 1 || o.isFinal || o.now() >= min(o.quiet(), o.keepingEnds()) {
 		return false
 	}
 	return o.parts.Sim.Again(o.draws.Derive("lock")).Below(o.period, 2) == 0
@@ -270,7 +280,7 @@ func (o *outages) noteWrite(write operation, op result) {
 		o.isFailing = true
 		return
 	}
-	if o.countMissedWrite(at); write.isInVain {
+	if o.countMissedWrite(at); !o.showsProgress(op.Operation) {
 		return
 	}
 	o.confirmedAt, o.isFailing = o.now(), false

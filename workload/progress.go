@@ -19,6 +19,10 @@ type progress struct {
 	calm checks.Calm
 	// shards has one entry for each piece, because one dead shard would hide behind the writes of the others.
 	shards []*shard
+	// lock is nil unless a lock is the only workload. A refused acquire shows no stall, because an owner whose outcome is unknown
+	// may hold the lock. So the verdict needs a probe that has ruled that out.
+	lock         *shard
+	isLockProbed bool // right now
 
 	failure              error // of the check; may be nil
 	hasStalledOnHungDisk bool  // and the test does not promise HungDisk
@@ -45,7 +49,11 @@ func (c *cluster) checkProgress() {
 		for _, one := range pieces {
 			p.shards = append(p.shards, &shard{piece: one})
 		}
-		c.addPacedClient("probe-shards", p.probesDue, p.probe)
+		c.addPacedClient("probe-shards", p.probesDue, p.probeOverdue)
+	}
+	if l, isLock := c.objects[0].(*lock); isLock && len(c.objects) == 1 {
+		p.lock = &shard{piece: piece{object: l}}
+		c.addPacedClient("probe-lock", p.lockProbesDue, p.probeLock)
 	}
 	if slices.ContainsFunc(c.pools, func(pool []*kernel.Node) bool { return c.toleratedOf(pool) > 0 }) {
 		c.parts.Plan.Outlast = c.longestStall()
@@ -120,7 +128,7 @@ func (p *progress) advice() string {
 	return "the test promises Progress, which a system with one fixed leader does not have; set Options.Quorum if a write needs more servers"
 }
 
-// describeStall returns an error with the last write at each server. It returns nil unless clients have lately tried
+// describeStall returns an error with the last failed write at each server. It returns nil unless clients have lately tried
 // every server, because they fall silent on purpose.
 func (p *progress) describeStall(since, now, bound time.Duration) error {
 	if since = max(since, p.stallBegan()); now-since < bound {
@@ -129,9 +137,12 @@ func (p *progress) describeStall(since, now, bound time.Duration) error {
 	var tries []string
 	var writes []*history.Operation
 	lately, servers := (since+now)/2, p.called()
+	if p.lock != nil && p.lock.failedAt < lately {
+		return nil
+	}
 	for _, node := range servers {
 		for _, r := range slices.Backward(p.records) {
-			if r.isWrite && r.Done() && r.Invoke.Time > lately && inputOf(r.Operation).Node == node {
+			if r.isWrite && r.Done() && r.Status != history.OK && r.Invoke.Time > lately && inputOf(r.Operation).Node == node {
 				tries, writes = append(tries, r.String()), append(writes, r.Operation)
 				break
 			}
@@ -233,19 +244,47 @@ func (p *progress) probesDue() int {
 	return 1
 }
 
-// probe writes the overdue piece at each server until one confirms. It reads the piece first, because a write could hide damage.
-func (p *progress) probe(me *caller, round int) {
+// lockProbesDue returns 1 if a probe of the lock begins at this tick. No owner keeps the lock on purpose by then.
+func (p *progress) lockProbesDue() int {
+	o := p.outages
+	isResting := o.isSilent && o.hasWritten
+	if isResting || p.now() < max(o.keepingEnds(), o.silenceEnded+p.times.takeover, p.lock.lastEnded()+p.times.within/8) {
+		return 0
+	}
+	return 1
+}
+
+// lastEnded returns when the latest failed probe has ended, or 0.
+func (s *shard) lastEnded() time.Duration {
+	if len(s.tries) == 0 {
+		return 0
+	}
+	return s.tries[len(s.tries)-1].Return.Time
+}
+
+// isProbingLock reports whether a probe relies on being the only client that acquires the lock. p may be nil.
+func (p *progress) isProbingLock() bool { return p != nil && p.isLockProbed }
+
+func (p *progress) probeLock(me *caller, round int) {
+	p.simulator(func() { p.isLockProbed = true })
+	p.probe(me, round, p.lock)
+	p.simulator(func() { p.isLockProbed = false })
+}
+
+// probeOverdue probes the overdue piece, if there still is one.
+func (p *progress) probeOverdue(me *caller, round int) {
 	var s *shard
+	if p.simulator(func() { s = p.overdue() }); s != nil {
+		p.probe(me, round, s)
+	}
+}
+
+// probe writes a piece at each server until one confirms. It reads a key first, because a write could hide damage.
+func (p *progress) probe(me *caller, round int, s *shard) {
 	var node string
 	var isFirst bool
 	began := p.now()
-	p.simulator(func() {
-		s, node = p.overdue(), p.accepting()
-		isFirst = s != nil && s.failures == 0
-	})
-	if s == nil {
-		return
-	}
+	p.simulator(func() { node, isFirst = p.accepting(), s.failures == 0 })
 	var tries []result
 	for i := range p.called() {
 		op := me.writeOf(s.piece, fmt.Sprint(me.id(round), "-", i+1))

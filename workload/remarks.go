@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/hmdsefi/faultline/history"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 )
 
@@ -35,7 +34,7 @@ func (a *audit) remark() {
 	for _, r := range a.records {
 		if r.Invoke.Time < a.quiet() {
 			tried++
-			if r.isWrite && r.Status == history.OK {
+			if a.showsProgress(r.Operation) {
 				confirmed++
 			}
 		}

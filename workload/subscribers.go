@@ -154,7 +154,7 @@ func (sub *subscriber) subscribe(me *caller) error {
 	var server *kernel.Node
 	var boot int
 	me.simulator(func() {
-		in = input{sub.node, subscription{sub.next, sub.chain}}
+		in = input{Node: sub.node, Args: subscription{sub.next, sub.chain}}
 		span = sub.record(me, subscribeFunction, in)
 		sub.hasRead, sub.isSuspect, sub.heardAt, sub.isStarting = false, false, me.now(), sub.mustStartOver
 		if server = me.parts.Sim.Node(sub.node); server != nil {

@@ -63,8 +63,11 @@ func (c *caller) writeOf(p piece, id string) (op operation) {
 	if k, isKey := p.object.(*keys); isKey {
 		return k.put(p.key, id)
 	}
-	_, isLock := p.object.(*lock) // its bursts change nothing
-	c.simulator(func() { op = p.object.write(c.process.Rand, id, !isLock) })
+	if l, isLock := p.object.(*lock); isLock {
+		c.simulator(func() { op = l.reclaim(id) })
+		return op
+	}
+	c.simulator(func() { op = p.object.write(c.process.Rand, id, true) })
 	return op
 }
 

@@ -173,8 +173,11 @@ func (e ending) excuse(_ any, write *history.Operation) string {
 
 // mustLast reports whether a write must last if it was confirmed.
 func (c *cluster) mustLast(write *history.Operation) bool {
+	if c.opt.promises(Persistence) || c.outages == nil {
+		return true
+	}
 	restart := c.outages.lastRestart
-	return c.opt.promises(Persistence) || restart == nil || write.Invoke.Event > restart.Event
+	return restart == nil || write.Invoke.Event > restart.Event
 }
 
 // orderEnd returns the point up to which the order of operations is checked, or nil if that is the whole run.

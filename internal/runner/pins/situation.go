@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
-	"github.com/hmdsefi/faultline/history"
 	"github.com/hmdsefi/faultline/internal/runner/choice"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/takeover"
@@ -110,7 +109,7 @@ func (s *situation) observeCalm() bool {
 	}
 	shift := s.cluster.Ready - s.Schedule.Ready // a replay adds it to the times of its faults
 	for op := range system.History.All() {
-		if op.Status == history.OK && s.cluster.Writes.Group(op) != "" && op.Return.Time < cmp.Or(s.cluster.Quiet, op.Return.Time+1) {
+		if s.cluster.Writes.ShowsProgress(op) && op.Return.Time < cmp.Or(s.cluster.Quiet, op.Return.Time+1) {
 			s.writes = append(s.writes, op.Return.Time-shift)
 		}
 	}

@@ -5,6 +5,7 @@
 package takeover
 
 import (
+	"cmp"
 	"iter"
 	"slices"
 	"time"
@@ -19,10 +20,37 @@ type Outage struct{ Start, End time.Duration }
 // list is empty, each function of the history must succeed, because a read often succeeds long before a write.
 type Writes []string
 
+// Worth says what the success of a write shows.
+type Worth int
+
+const (
+	// Telling is a write that needs a working cluster.
+	Telling Worth = iota
+	// InVain is a write that may change nothing. A server may confirm it alone.
+	InVain
+	// HeldBack is a write in vain, at a time when the clients send no other writes on purpose. Nothing can show a takeover then.
+	HeldBack
+)
+
+// worthOf returns what the method Worth of an operation's input says. A write without that method is telling.
+func worthOf(op *history.Operation) Worth {
+	if input, ok := op.Input.(interface{ Worth() Worth }); ok {
+		return input.Worth()
+	}
+	return Telling
+}
+
+// ShowsProgress reports whether an operation has succeeded, and has needed a working cluster for that.
+func (w Writes) ShowsProgress(op *history.Operation) bool {
+	return op.Status == history.OK && w.Group(op) != ""
+}
+
 // Group returns the name that an operation shares with the operations that can stand in for it. It returns "" if the
 // operation cannot show a takeover.
 func (w Writes) Group(op *history.Operation) string {
 	switch {
+	case worthOf(op) != Telling:
+		return ""
 	case len(w) == 0:
 		return op.Function
 	case slices.Contains(w, op.Function):
@@ -39,19 +67,26 @@ type group struct {
 }
 
 // Measure returns the takeover of an outage, or 0 if there was none. isStalled says that operations which had worked
-// before have stopped succeeding for the whole outage.
+// before have stopped succeeding for the whole outage. Both are zero if the clients have held back their writes.
 //
 // One failed call does not stall its group while others succeed. A rare call can fail for its own reasons, such as a
 // transfer of the leadership to the server that is away.
 func Measure(operations iter.Seq[*history.Operation], outage Outage, writes Writes) (took time.Duration, isStalled bool) {
 	groups := map[string]group{}
+	heldBackAt := outage.End
 	for op := range operations {
+		if worthOf(op) == HeldBack && op.Invoke.Time > outage.Start {
+			heldBackAt = min(heldBackAt, op.Invoke.Time)
+		}
 		if name := writes.Group(op); name != "" {
 			groups[name] = groups[name].with(op, outage)
 		}
 	}
 	hasWorked := false
 	for _, g := range groups {
+		if heldBackAt < cmp.Or(g.recovered, outage.End) {
+			return 0, false
+		}
 		if g.hasWorked && g.calls > 1 && g.recovered == 0 {
 			return 0, true
 		}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/takeover"
 	"github.com/hmdsefi/faultline/internal/runner/world/machines"
 	"github.com/hmdsefi/faultline/internal/runner/world/programs"
 	"github.com/hmdsefi/faultline/internal/runner/world/services"
@@ -62,7 +63,7 @@ type Plan struct {
 	// HasListedOperations is [run.Cluster.HasListedOperations].
 	HasListedOperations bool
 	// Writes becomes [run.Cluster.Writes].
-	Writes []string
+	Writes takeover.Writes
 	// MayStall is [run.Cluster.MayStall].
 	MayStall bool
 	// Outlast is how long some outages must last, so that a bound on progress can end. It may be 0.
