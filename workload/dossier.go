@@ -424,6 +424,23 @@ func (d *dossier) neighborsOf(write *run.Call) (neighbors []*history.Operation) 
 	return neighbors
 }
 
+// rivalsOf returns the latest writes of the same key that may have taken effect after a confirmed write, and before its
+// confirmation. That write may be nil.
+func (d *dossier) rivalsOf(write *run.Call) (rivals []*history.Operation) {
+	const most = 32
+	if write == nil || write.Value == "" || write.Status != history.OK || keyOf(write.Operation) == "" {
+		return nil
+	}
+	for _, r := range slices.Backward(d.cluster.records) {
+		isOfKey := r.ID != write.ID && keyOf(r.Operation) == keyOf(write.Operation) && d.valueOf(r.Operation) != ""
+		isOver := r.Status == history.Fail || r.Status == history.OK && r.Return.Event < write.Invoke.Event
+		if isOfKey && !isOver && r.Invoke.Event < write.Return.Event && len(rivals) < most {
+			rivals = append(rivals, r.Operation)
+		}
+	}
+	return rivals
+}
+
 // call returns nil for nil.
 func (d *dossier) call(op *history.Operation) *run.Call {
 	if op == nil {

@@ -172,6 +172,7 @@ func (c *cluster) violationOf(found verdict) run.Violation {
 	d.addRepeat(&v)
 	d.addGists(&v)
 	v.Neighbors = d.calls(d.neighborsOf(cmp.Or(v.Missed, v.Shown)))
+	v.Rivals = d.calls(d.rivalsOf(v.Missed))
 	d.addSamples(&v)
 	return v
 }

@@ -1,6 +1,14 @@
 package workload_test
 
-import "testing"
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hmdsefi/faultline/faultline"
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/workload"
+)
 
 func TestValuesOfCallbackNodesAreFollowed(t *testing.T) {
 	const line = ` \(store_test\.go:\d+\)`
@@ -23,4 +31,56 @@ func TestValuesOfCallbackNodesAreFollowed(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) { wantStory(t, c.says, c.setup) })
 	}
+}
+
+// batcher collects puts for a second. The first put of each key wins, so it confirms the others without storing them.
+// Its bug is that a key then has no value until its next put.
+type batcher struct {
+	*front
+	waiting []waitingPut
+	stored  []string
+}
+
+type waitingPut struct {
+	command
+	client string
+}
+
+func (b *batcher) Receive(from string, msg any) {
+	c := msg.(command)
+	if c.Do != "put" {
+		b.front.Receive(from, msg)
+		return
+	}
+	if b.waiting = append(b.waiting, waitingPut{c, from}); len(b.waiting) == 1 {
+		b.node.AfterFunc(time.Second, b.flush)
+	}
+}
+
+func (b *batcher) flush() {
+	hasWinner := map[string]bool{}
+	for _, put := range b.waiting {
+		confirm := func() { b.node.Send(put.client, reply{ID: put.ID}) }
+		if hasWinner[put.Key] {
+			b.node.AfterFunc(50*time.Millisecond, confirm)
+			b.node.AfterFunc(100*time.Millisecond, func() { delete(b.agreed.values, put.Key) })
+			continue
+		}
+		hasWinner[put.Key], b.stored = true, append(b.stored, put.Value)
+		b.apply(put.command)
+		_ = b.node.Disk().WriteFile("data", []byte(strings.Join(b.stored, " ")), 0o600)
+		confirm()
+	}
+	b.waiting = nil
+}
+
+func TestLoserOfConcurrentWritesIsNotConfirmedTooEarly(t *testing.T) {
+	wantStory(t, `confirmed put\(.*\), when it or the concurrent write \S+ was written to 1 of 1 disk`, func(w *faultline.World) {
+		s := &store{world: w, agreed: newState(), replies: map[string]reply{}}
+		w.Servers(1, func(n *faultline.Node) kernel.Handler { return &batcher{front: &front{s, n, (*front).apply}} })
+		keys := s.keysWithoutDeletes()
+		keys.CompareAndSwap = nil
+		workload.Add(w, workload.Options{Without: workload.Progress, Takeover: time.Second, LargestValue: 100}, keys)
+		w.Faults(nil)
+	})
 }

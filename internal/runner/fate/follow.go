@@ -108,7 +108,7 @@ func (f *Follower) add(v *run.Violation) {
 	if v.Subscription != nil {
 		f.wire.feeds, end = append(f.wire.feeds, &feed{call: *v.Subscription}), math.MaxUint64
 	}
-	for _, write := range []*run.Call{v.Missed, v.Shown, v.Kept} {
+	for _, write := range writesOf(v) {
 		if write == nil || write.Value == "" {
 			continue
 		}

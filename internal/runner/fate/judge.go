@@ -128,7 +128,7 @@ func (q *inquiry) judgeResponse() {
 		q.tellRestart(server, write)
 	}
 	state := ""
-	switch missed, shown := q.valueOf(q.Missed), q.valueOf(q.Shown); {
+	switch missed, shown := q.missedValue(), q.valueOf(q.Shown); {
 	case shown != nil && q.judgeShown(shown):
 	case missed != nil:
 		state = q.judgeMissed(missed)
@@ -180,7 +180,7 @@ func (q *inquiry) judgeMissed(v *value) (state string) {
 	if fate == finding.Unreceived {
 		q.tellSilence()
 	}
-	if early := q.earlyConfirmation(v); early != "" && q.mayBeLost(fate) {
+	if early := q.earlyConfirmation(q.valueOf(q.Missed)); early != "" && q.mayBeLost(fate) {
 		fate, role, code = early, finding.Confirms, q.confirmed.code
 	}
 	q.Cause.Fate = fate
@@ -314,12 +314,12 @@ func (v *value) storedAt(node string, at moment) (_ sighting, ok bool) {
 	return s, s.kind == artifact.ValueWritten || s.kind == artifact.ValueSynced
 }
 
-// census counts the servers that have a value.
+// census counts the servers that have a value, or its [inquiry.standIn].
 type census struct{ received, written, synced int }
 
 func (q *inquiry) count(v *value, at moment) (n census) {
 	for _, server := range q.Servers {
-		stored, isStored := v.storedAt(server, at)
+		stored, isStored := q.standIn(v, server, at).storedAt(server, at)
 		if _, isReceived := v.latest(server, at, artifact.ValueReceived); isReceived || isStored {
 			n.received++
 		}

@@ -33,6 +33,41 @@ func TestMajorityIsOfMembers(t *testing.T) {
 	}
 }
 
+func TestWinnerStandsInForAConcurrentWrite(t *testing.T) {
+	storedAt := func(event uint64, nodes ...string) (all []sighting) {
+		for _, node := range nodes {
+			at := moment{event: event, order: int(event)}
+			all = append(all, sighting{moment: at, kind: artifact.ValueWritten, node: node}, sighting{moment: at, kind: artifact.ValueSynced, node: node})
+		}
+		return all
+	}
+	const confirmedAt = 5
+	for _, c := range []struct {
+		name             string
+		own, rival, seen []sighting
+		shows            string
+		want             finding.Fate
+	}{
+		{name: "a majority has the rival", rival: storedAt(1, "n1", "n2")},
+		{name: "each is on one disk", own: storedAt(2, "n1"), rival: storedAt(1, "n2")},
+		{name: "one disk has the rival", rival: storedAt(1, "n1"), want: finding.Minority},
+		{name: "the rival comes too late", rival: storedAt(6, "n1", "n2"), want: finding.Unstored},
+		{name: "the write replaces the rival", own: storedAt(6, "n1"), rival: storedAt(1, "n1", "n2"), want: finding.Unstored},
+		{name: "the response shows the rival", rival: storedAt(1, "n1", "n2"), shows: "rival", want: finding.Unstored},
+		{name: "the shown value replaces the rival", rival: storedAt(1, "n1", "n2"), seen: storedAt(2, "n1"), shows: "seen", want: finding.Unstored},
+	} {
+		own := &value{text: "own", sightings: c.own}
+		values := []*value{own, {text: "rival", sightings: c.rival}, {text: "seen", sightings: c.seen}}
+		q := inquiry{Follower: &Follower{disks: disks{showsValues: true}, values: values}}
+		q.Servers, q.Members = []string{"n1", "n2", "n3"}, 3
+		q.Missed, q.Shown, q.Rivals = &run.Call{Value: "own"}, &run.Call{Value: c.shows}, []run.Call{{Value: "rival"}}
+		q.confirmed.from, q.confirmed.order = "n1", confirmedAt
+		if got := q.earlyConfirmation(own); got != c.want {
+			t.Errorf("%s: the fate is %q, want %q", c.name, got, c.want)
+		}
+	}
+}
+
 func TestFailedCallGetsNoResponseOfAnotherCall(t *testing.T) {
 	own, other := channel{from: "n1", to: "c"}, channel{from: "n2", to: "c"}
 	for _, c := range []struct {

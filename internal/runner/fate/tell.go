@@ -71,6 +71,10 @@ func (q *inquiry) describeCopies(v *value, at moment) string {
 		return ""
 	}
 	n, all, seesDisks := q.count(v, at), len(q.Servers), q.seesDisksAtConfirmation(v)
+	subject := "it"
+	for _, successor := range q.usedSuccessors(v, at) {
+		subject += " or the concurrent write " + successor.text
+	}
 	switch {
 	case !seesDisks && q.seesWire():
 		return fmt.Sprintf(", when %d of %s had received it", n.received, human.Plural(all, "server"))
@@ -79,15 +83,17 @@ func (q *inquiry) describeCopies(v *value, at moment) string {
 	case n.written == 0:
 		return ", when it was on no disk"
 	case n.synced < n.written:
-		return fmt.Sprintf(", when it was written to %d of %s and synced on %d", n.written, human.Plural(all, "disk"), n.synced)
+		return fmt.Sprintf(", when %s was written to %d of %s and synced on %d", subject, n.written, human.Plural(all, "disk"), n.synced)
 	}
-	return fmt.Sprintf(", when it was synced on %d of %s", n.synced, human.Plural(all, "disk"))
+	return fmt.Sprintf(", when %s was synced on %d of %s", subject, n.synced, human.Plural(all, "disk"))
 }
 
 func (q *inquiry) tellRemoval(v *value, gone sighting) {
-	left := "other disks still had it"
-	if after := (moment{order: gone.order + 1}); q.count(v, after).written == 0 {
-		left = "that was the last copy"
+	left := "that was the last copy"
+	for _, server := range q.Servers {
+		if _, isStored := v.storedAt(server, moment{order: gone.order + 1}); isStored {
+			left = "other disks still had it"
+		}
 	}
 	if gone.kind == artifact.ValueLost {
 		q.tell(gone.moment, nil, "%s lost the value from %s through a fault; %s", gone.node, gone.file, left)

@@ -33,6 +33,8 @@ type Violation struct {
 	Controls []string
 	// Neighbors are writes that have taken effect shortly before Missed or Shown, or with it. Where one of them is hidden, any value may be.
 	Neighbors []Call
+	// Rivals are writes of the same key that overlap Missed. A correct store may keep one of them in its place.
+	Rivals []Call
 }
 
 // Call is an operation of a workload.
