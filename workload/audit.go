@@ -3,6 +3,7 @@ package workload
 import (
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"time"
 
@@ -134,15 +135,16 @@ func (a *audit) settle() (found verdict) {
 	a.simulator(func() { a.undos = slices.Clone(a.members.undos) })
 	s := a.newSurvey(a.objects...)
 	s.addDigest()
+	var judged []any // the states that the latest verdict is about
 	a.repeat(func() bool {
 		unsettled := a.readServers(s)
 		if unsettled.err != nil && len(a.undos) == 0 {
 			a.undoLateChanges()
 		}
 		a.simulator(func() {
-			found = weakest(a.judge(s.readings(), unsettled))
-			if a.readings = nil; unsettled.err == nil && found.err != nil {
-				a.readings = s.readings()
+			// A search for an order is slow, and the same states have the same result.
+			if states := s.states(); found.check != checkOrdered || unsettled.err != nil || !reflect.DeepEqual(states, judged) {
+				found, judged = a.judgeSurvey(s, unsettled), states
 			}
 			a.note(found)
 		})
@@ -157,6 +159,15 @@ func (a *audit) settle() (found verdict) {
 	})
 	a.settledAt = a.now()
 	a.hasComparedAll = len(s.failures()) == 0
+	return found
+}
+
+// judgeSurvey returns the verdict for the latest round of a survey, and keeps the reads of a failure. Call it within the simulator.
+func (a *audit) judgeSurvey(s *survey, unsettled verdict) verdict {
+	found := weakest(a.judge(s.readings(), unsettled))
+	if a.readings = nil; unsettled.err == nil && found.err != nil {
+		a.readings = s.readings()
+	}
 	return found
 }
 

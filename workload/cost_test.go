@@ -1,6 +1,7 @@
 package workload_test
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -89,5 +90,17 @@ func TestRunIsCutAtItsViolationWithoutABudget(t *testing.T) {
 	})
 	if s := small.Schedule; len(s.Faults) != 1 || s.Quiet > 6*time.Second {
 		t.Errorf("%v: %d faults are left, until %v", f, len(s.Faults), s.Quiet)
+	}
+}
+
+// TestSameStatesAreJudgedOnce has final reads that stay wrong for minutes. The verdict must quote the first of them.
+func TestSameStatesAreJudgedOnce(t *testing.T) {
+	got := failureOf(t, 1, func(w *faultline.World) {
+		workload.Add(w, workload.Options{Level: workload.StaleReads, Takeover: time.Second}, addFronts(w, showsOldOwner(10*time.Second)).lock())
+		w.Faults(nil)
+		w.Script(killOf("n3"))
+	})
+	if !regexp.MustCompile(`reader-final holder.* \[10\.\d+s, `).MatchString(got) {
+		t.Errorf("the failure does not quote the first of the final reads: %s", got)
 	}
 }

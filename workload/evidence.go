@@ -78,14 +78,15 @@ const mostForOneObject = 4
 func (a *audit) finalViolations() (all []run.Violation) {
 	hasWaited := a.verdict.ahead == open && a.readings != nil
 	stands := func(v verdict) bool { return v.err != nil && (v.ahead != open || hasWaited) }
-	broken := slices.DeleteFunc(slices.Clone(a.objects), func(o object) bool { return !stands(a.hearingOf(o).judge(o)) })
+	mayBeBroken := slices.Clone(a.objects)
 	if since := a.whenOverdue(); since > 0 { // the runs that explain the failure end there
+		mayBeBroken = slices.DeleteFunc(mayBeBroken, func(o object) bool { return !stands(a.hearingOf(o).judge(o)) })
 		a.readings = a.overdueReadings
 		a.records = slices.DeleteFunc(a.records, func(r record) bool { return r.Invoke.Time > since })
 	}
 	var others []verdict
 	for _, o := range a.objects {
-		if slices.Contains(broken, o) {
+		if slices.Contains(mayBeBroken, o) {
 			others = append(others, a.verdictsOf(o, stands)...)
 		}
 		isOfOther := func(v verdict) bool { return v.object != o }

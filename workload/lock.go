@@ -288,7 +288,7 @@ func (l *lock) possibleHolders() []string {
 	for _, op := range l.cluster.operationsOf(l) {
 		if owner := elementOf(op); op.Function == acquireFunction.name && op.Status != history.Fail {
 			acquires[owner] = op
-		} else if op.Function == releaseFunction.name && l.hasFreed(op, acquires[owner]) {
+		} else if op.Function == releaseFunction.name && endsHold(op, acquires[owner]) && l.cluster.mustLast(op) {
 			delete(acquires, owner)
 		}
 	}
@@ -298,10 +298,10 @@ func (l *lock) possibleHolders() []string {
 	return slices.Sorted(maps.Keys(acquires))
 }
 
-// hasFreed reports whether a release has ended a hold for good. It can overtake an acquire that is not confirmed yet. acquire may be nil.
-func (l *lock) hasFreed(release, acquire *history.Operation) bool {
+// endsHold reports whether a release has ended a hold for certain. It can overtake an acquire that is not confirmed yet. acquire may be nil.
+func endsHold(release, acquire *history.Operation) bool {
 	isAfterGrant := acquire != nil && acquire.Status == history.OK && acquire.Return.Event < release.Invoke.Event
-	return isAfterGrant && release.Status == history.OK && l.cluster.mustLast(release)
+	return isAfterGrant && release.Status == history.OK
 }
 
 func (l *lock) checkWritten(ops operations) error {
@@ -339,11 +339,44 @@ func (l *lock) checkOrder(ops operations, linearize linearizer) error {
 	if err := l.checkExclusion(); err != nil || l.Lease > 0 {
 		return err
 	}
+	if err := checkReleases(ops); err != nil {
+		return lockViolation{err}
+	}
 	if err := linearize(lockModel(ops), ops); err != nil {
 		return lockViolation{err}
 	}
 	return nil
 }
+
+// checkReleases demands that no read shows an owner after the confirmed release of its hold. A search for an order finds that too,
+// but it needs long to name the release.
+func checkReleases(ops operations) error {
+	acquires, releases := map[string]*history.Operation{}, map[string]*history.Operation{}
+	for op := range ops {
+		switch owner := elementOf(op); op.Function {
+		case acquireFunction.name:
+			acquires[owner] = op
+		case releaseFunction.name:
+			if releases[owner] == nil && endsHold(op, acquires[owner]) {
+				releases[owner] = op
+			}
+		case holderFunction.name:
+			owner = outputOf[hold](op).Owner
+			if release := releases[owner]; release != nil && release.Return.Event < op.Invoke.Event {
+				return lostRelease{contradiction{owner + " holds the lock after its release", owner, release, op}}
+			}
+		}
+	}
+	return nil
+}
+
+// lostRelease is the error of [checkReleases].
+type lostRelease struct{ contradiction }
+
+func (r lostRelease) Unwrap() error { return r.contradiction }
+
+// Time returns when the run has failed for certain.
+func (r lostRelease) Time() time.Duration { return r.later.Return.Time }
 
 // checkExclusion demands that no two owners hold the lock at once, and that the tokens grow. Without the promise
 // of persistence, it compares only the holds between one crash or restart and the next.

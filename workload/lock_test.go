@@ -31,6 +31,40 @@ func TestHoldOutlastsAnOutage(t *testing.T) {
 	})
 }
 
+// TestLostReleaseNeedsNoSearch has a violation that the search for an order would find too, but slowly.
+func TestLostReleaseNeedsNoSearch(t *testing.T) {
+	wantVerdict(t, 1, "holds the lock after its release", func(w *faultline.World) {
+		workload.Add(w, withoutFailover, addFronts(w, showsOldOwner(10*time.Second)).lock())
+		w.Faults(nil)
+		w.Script(killOf("n3"))
+	})
+}
+
+// afterKill returns servers that are correct until n3 has been killed.
+func afterKill(serve func(*front, command) reply) func(*front, command) reply {
+	return func(f *front, c command) reply {
+		if f.node.Sim().Node("n3").Boot() > 1 {
+			return serve(f, c)
+		}
+		return f.apply(c)
+	}
+}
+
+// showsOldOwner returns servers whose reads show the first owner of the run again, from some time after the kill of n3 on.
+func showsOldOwner(from time.Duration) func(*front, command) reply {
+	var first reply
+	return func(f *front, c command) reply {
+		if c.Do == "holder" && f.now() > from && f.node.Sim().Node("n3").Boot() > 1 {
+			return first
+		}
+		r := f.apply(c)
+		if first.Text == "" {
+			first = reply{Text: f.agreed.holder, Number: f.agreed.token}
+		}
+		return r
+	}
+}
+
 // TestReleaseInVainShowsNoProgress has servers that confirm such a release alone. All other writes need n1, unless the
 // others have replaced it.
 func TestReleaseInVainShowsNoProgress(t *testing.T) {

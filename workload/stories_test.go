@@ -29,15 +29,6 @@ func wantStory(t *testing.T, says string, setup func(*faultline.World)) {
 
 func TestStoriesNameWhatIsWrong(t *testing.T) {
 	set := func(s *store) workload.Workload { return s.set() }
-	// afterRestart returns servers that are correct until n3 has been killed.
-	afterRestart := func(serve func(*front, command) reply) func(*front, command) reply {
-		return func(f *front, c command) reply {
-			if f.node.Sim().Node("n3").Boot() > 1 {
-				return serve(f, c)
-			}
-			return f.apply(c)
-		}
-	}
 	for _, c := range []struct {
 		name, says string
 		workload   func(*store) workload.Workload
@@ -101,7 +92,7 @@ func TestStoriesNameWhatIsWrong(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			wantStory(t, c.says, func(w *faultline.World) {
-				workload.Add(w, withoutFailover, c.workload(addFronts(w, afterRestart(c.serve))))
+				workload.Add(w, withoutFailover, c.workload(addFronts(w, afterKill(c.serve))))
 				w.Faults(nil)
 				w.Script(killOf("n3"))
 			})

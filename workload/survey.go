@@ -233,6 +233,18 @@ func (r *row) isAstray(v *visit) bool {
 	return true
 }
 
+// states returns what the servers have shown of each part.
+func (s *survey) states() (states []any) {
+	for _, r := range s.rows {
+		shown := map[string]any{}
+		for _, v := range r.served() {
+			shown[v.node] = v.state
+		}
+		states = append(states, shown)
+	}
+	return states
+}
+
 // readings returns the final reads, once for each server. Another server stands in for the parts that a server does not show.
 // There are none if no server shows some part.
 func (s *survey) readings() (readings []reading) {
