@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hmdsefi/faultline/history"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -346,15 +347,24 @@ func (a *audit) insist(write func(id string) operation) verdict {
 func (a *audit) tryWrite(op operation) (err error) {
 	var found verdict
 	if got := a.callAny(0, op); got.err != nil {
-		err = errors.New(got.String())
+		err = failedWrite{got.Operation}
 		found = a.unwritable(err)
 	}
 	a.simulator(func() { a.note(found) })
 	return err
 }
 
+// failedWrite is the error of [audit.tryWrite].
+type failedWrite struct{ last *history.Operation }
+
+func (w failedWrite) Error() string { return w.last.String() }
+
 func (a *audit) unwritable(err error) verdict {
-	return a.late(checkResponds, "no server confirms a write", err)
+	found := a.late(checkResponds, "no server confirms a write", err)
+	if w, ok := errors.AsType[failedWrite](err); ok && w.last.Function == acquireFunction.name {
+		return found.withHarm("no server grants the lock")
+	}
+	return found
 }
 
 // whyUnfinished says why the audit has not ended.

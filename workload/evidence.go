@@ -57,7 +57,7 @@ func blamedBy(err error) (ops []*history.Operation) {
 func (a *audit) violations(f *kernel.Failure) []run.Violation {
 	switch {
 	case f.Check == checkProgress && a.progress != nil:
-		stall := verdict{check: checkProgress, harm: "no write succeeds, although enough servers are connected", err: a.progress.failure}
+		stall := verdict{check: checkProgress, harm: a.progress.harm(), err: a.progress.failure}
 		return []run.Violation{a.violationOf(stall)}
 	case f.Check == checkErrors:
 		return []run.Violation{a.violationOf(a.unexpected)}

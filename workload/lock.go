@@ -5,14 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"math"
 	"math/rand/v2"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/hmdsefi/faultline/check"
-	"github.com/hmdsefi/faultline/check/linear"
 	"github.com/hmdsefi/faultline/history"
 	"github.com/hmdsefi/faultline/internal/runner/takeover"
 	"github.com/hmdsefi/faultline/kernel"
@@ -76,7 +73,7 @@ func (*lock) name() string { return "Lock" }
 
 func (l *lock) checks() []string { return levelChecks(l.cluster.opt.Level) }
 
-func (l *lock) judge(h hearing) verdict { return h.climb(l) }
+func (l *lock) judge(h hearing) verdict { return inWordsOfLock(h.climb(l)) }
 
 func (*lock) isRead(op *history.Operation) bool { return op.Function == holderFunction.name }
 
@@ -277,7 +274,7 @@ func (l *lock) finish(a *audit) verdict {
 		return a.unwritable(err)
 	}
 	if a.simulator(func() { err = l.checkExclusion() }); err != nil {
-		return disorder(err)
+		return inWordsOfLock(disorder(err))
 	}
 	return verdict{}
 }
@@ -302,147 +299,4 @@ func (l *lock) possibleHolders() []string {
 func endsHold(release, acquire *history.Operation) bool {
 	isAfterGrant := acquire != nil && acquire.Status == history.OK && acquire.Return.Event < release.Invoke.Event
 	return isAfterGrant && release.Status == history.OK
-}
-
-func (l *lock) checkWritten(ops operations) error {
-	wrote := func(op *history.Operation) (any, bool) { return elementOf(op), op.Function == acquireFunction.name }
-	saw := func(op *history.Operation) []any {
-		if owner := outputOf[hold](op).Owner; owner != "" && op.Function == holderFunction.name {
-			return []any{owner}
-		}
-		return nil
-	}
-	return cmp.Or(onlyWritten(ops, wrote, saw), checkTokens(ops))
-}
-
-// checkTokens demands that all reads of one hold have the same token.
-func checkTokens(ops operations) error {
-	first := map[string]*history.Operation{}
-	for op := range ops {
-		h := outputOf[hold](op)
-		if op.Function != holderFunction.name || h.Owner == "" {
-			continue
-		}
-		other := cmp.Or(first[h.Owner], op)
-		first[h.Owner] = other
-		if other.Output != h {
-			return fmt.Errorf("one hold has two tokens: %v, but %v", other, op)
-		}
-	}
-	return nil
-}
-
-// checkLasting has nothing to check, because a lost hold breaks the order.
-func (l *lock) checkLasting(operations, ending) error { return nil }
-
-func (l *lock) checkOrder(ops operations, linearize linearizer) error {
-	if err := l.checkExclusion(); err != nil || l.Lease > 0 {
-		return err
-	}
-	if err := checkReleases(ops); err != nil {
-		return lockViolation{err}
-	}
-	if err := linearize(lockModel(ops), ops); err != nil {
-		return lockViolation{err}
-	}
-	return nil
-}
-
-// checkReleases demands that no read shows an owner after the confirmed release of its hold. A search for an order finds that too,
-// but it needs long to name the release.
-func checkReleases(ops operations) error {
-	acquires, releases := map[string]*history.Operation{}, map[string]*history.Operation{}
-	for op := range ops {
-		switch owner := elementOf(op); op.Function {
-		case acquireFunction.name:
-			acquires[owner] = op
-		case releaseFunction.name:
-			if releases[owner] == nil && endsHold(op, acquires[owner]) {
-				releases[owner] = op
-			}
-		case holderFunction.name:
-			owner = outputOf[hold](op).Owner
-			if release := releases[owner]; release != nil && release.Return.Event < op.Invoke.Event {
-				return lostRelease{contradiction{owner + " holds the lock after its release", owner, release, op}}
-			}
-		}
-	}
-	return nil
-}
-
-// lostRelease is the error of [checkReleases].
-type lostRelease struct{ contradiction }
-
-func (r lostRelease) Unwrap() error { return r.contradiction }
-
-// Time returns when the run has failed for certain.
-func (r lostRelease) Time() time.Duration { return r.later.Return.Time }
-
-// checkExclusion demands that no two owners hold the lock at once, and that the tokens grow. Without the promise
-// of persistence, it compares only the holds between one crash or restart and the next.
-func (l *lock) checkExclusion() error {
-	var breaks []uint64
-	if !l.cluster.opt.promises(Persistence) {
-		breaks = l.cluster.outages.breaks
-	}
-	ops := slices.Values(l.cluster.operationsOf(l))
-	var from uint64
-	for _, to := range append(slices.Clip(breaks), math.MaxUint64) {
-		exclusion := check.Lock{
-			Acquired: func(op *history.Operation) (check.Hold, bool) {
-				h, isWithin := outputOf[hold](op), op.Invoke.Event > from && op.Return.Event < to
-				return check.Hold{Key: "the lock", Owner: h.Owner, Token: h.Token, Lease: l.Lease}, op.Function == acquireFunction.name && isWithin
-			},
-			Released: func(op *history.Operation) (key, owner string, ok bool) {
-				return "the lock", elementOf(op), op.Function == releaseFunction.name
-			},
-		}
-		if err := exclusion.Check(ops); err != nil {
-			return lockViolation{err}
-		}
-		from = to
-	}
-	return nil
-}
-
-// lockViolation marks an error of a lock, which has no level below [StaleReads].
-type lockViolation struct{ error }
-
-func (v lockViolation) Unwrap() error { return v.error }
-
-// lockModel is a lock whose state is its owner. It leaves out the operations of owners that nothing shows to have held the lock,
-// because those operations explain nothing and make the search large.
-func lockModel(ops operations) linear.Model {
-	hasHeld := map[string]bool{}
-	for op := range ops {
-		hasHeld[outputOf[hold](op).Owner] = true
-	}
-	type call struct {
-		function, owner string
-		isKnown         bool
-	}
-	return linear.Model{
-		Name: "lock",
-		Call: func(op *history.Operation) (string, any) {
-			owner := cmp.Or(elementOf(op), outputOf[hold](op).Owner)
-			if owner != "" && !hasHeld[owner] {
-				return "", nil
-			}
-			return "", call{op.Function, owner, op.Status == history.OK}
-		},
-		Init: func() any { return "" },
-		Step: func(state, next any) (any, bool) {
-			switch c := next.(call); {
-			case c.function == holderFunction.name:
-				return state, !c.isKnown || state == c.owner
-			case c.function == acquireFunction.name:
-				return c.owner, state == ""
-			case state == c.owner:
-				return "", true
-			}
-			return state, true
-		},
-		ReadOnly: func(c any) bool { return c.(call).function == holderFunction.name },
-		State:    func(state any) string { return hold{Owner: state.(string)}.String() },
-	}
 }

@@ -1,6 +1,7 @@
 package workload_test
 
 import (
+	"cmp"
 	"testing"
 	"time"
 
@@ -40,6 +41,48 @@ func TestLostReleaseNeedsNoSearch(t *testing.T) {
 	})
 }
 
+func TestHeadlineSaysWhatHasBecomeOfTheLock(t *testing.T) {
+	// changing returns servers that change their state before each command of one kind.
+	changing := func(do string, change func(*state)) func(*front, command) reply {
+		return afterKill(func(f *front, c command) reply {
+			if c.Do == do {
+				change(&f.agreed)
+			}
+			return f.apply(c)
+		})
+	}
+	// replying returns servers that give one reply to each command of one kind.
+	replying := func(do string, r reply) func(*front, command) reply {
+		return afterKill(func(f *front, c command) reply {
+			if c.Do == do {
+				return r
+			}
+			return f.apply(c)
+		})
+	}
+	for _, c := range []struct {
+		says, workload string
+		opt            workload.Options
+		serve          func(*front, command) reply
+	}{
+		{"two owners hold the lock at once", "lock-alone", withoutFailover, changing("acquire", func(s *state) { s.holder = "" })},
+		{"the fencing token does not grow", "lock-alone", withoutFailover, changing("acquire", func(s *state) { s.token = 0 })},
+		{"one hold of the lock has two tokens", "lock", withoutFailover, changing("holder", func(s *state) { s.token++ })},
+		{"an owner holds the lock after its release", "lock", withoutFailover, showsOldOwner(0)},
+		{"the lock is free, although its owner has not released it", "lock", withoutFailover, replying("holder", reply{})},
+		{"no server grants the lock", "lock-alone", withoutFailover, replying("release", reply{})},
+		{"no server grants the lock, although enough servers are connected", "lock-alone", workload.Options{Within: 2 * time.Second}, replying("release", reply{})},
+	} {
+		t.Run(c.says, func(t *testing.T) {
+			wantStory(t, "faultline: "+c.says+": n", func(w *faultline.World) {
+				workload.Add(w, c.opt, addFronts(w, c.serve).workloads(c.workload)...)
+				w.Faults(nil)
+				w.Script(killOf("n3"))
+			})
+		})
+	}
+}
+
 // afterKill returns servers that are correct until n3 has been killed.
 func afterKill(serve func(*front, command) reply) func(*front, command) reply {
 	return func(f *front, c command) reply {
@@ -52,15 +95,13 @@ func afterKill(serve func(*front, command) reply) func(*front, command) reply {
 
 // showsOldOwner returns servers whose reads show the first owner of the run again, from some time after the kill of n3 on.
 func showsOldOwner(from time.Duration) func(*front, command) reply {
-	var first reply
 	return func(f *front, c command) reply {
+		memory := f.agreed.values
 		if c.Do == "holder" && f.now() > from && f.node.Sim().Node("n3").Boot() > 1 {
-			return first
+			return reply{Text: memory["first owner"], Number: 1}
 		}
 		r := f.apply(c)
-		if first.Text == "" {
-			first = reply{Text: f.agreed.holder, Number: f.agreed.token}
-		}
+		memory["first owner"] = cmp.Or(memory["first owner"], f.agreed.holder)
 		return r
 	}
 }

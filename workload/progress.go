@@ -114,6 +114,13 @@ func (p *progress) checkStall(suffices func([]*kernel.Node) bool, earliest time.
 	return nil
 }
 
+func (p *progress) harm() string {
+	if p.lock != nil {
+		return "no server grants the lock, although enough servers are connected"
+	}
+	return "no write succeeds, although enough servers are connected"
+}
+
 func (p *progress) quorumText() string {
 	if p.opt.Quorum > 0 {
 		return "a quorum"
@@ -150,6 +157,9 @@ func (p *progress) describeStall(since, now, bound time.Duration) error {
 	}
 	if len(tries) < len(servers) {
 		return nil
+	}
+	if p.lock != nil {
+		tries = append(tries, "only an acquire counts as a write, and Lock.Acquire must not wait for the lock beyond its timeout")
 	}
 	return blame(fmt.Errorf("no write has succeeded since %v\n%s", since.Round(time.Millisecond), strings.Join(tries, "\n")), writes...)
 }
