@@ -334,7 +334,7 @@ func (a *audit) writeAgain() (found verdict) {
 func (a *audit) insist(write func(id string) operation) verdict {
 	var err error
 	a.repeat(func() bool {
-		err = a.tryWrite(write(a.nextID()))
+		err = a.tryWrite(write)
 		return err == nil
 	})
 	if err != nil {
@@ -343,10 +343,11 @@ func (a *audit) insist(write func(id string) operation) verdict {
 	return verdict{}
 }
 
-// tryWrite calls the servers in turn until one of them confirms a write.
-func (a *audit) tryWrite(op operation) (err error) {
+// tryWrite calls the servers in turn until one of them confirms a write. Each call gets a new write, because the checks rely on
+// unique values.
+func (a *audit) tryWrite(write func(id string) operation) (err error) {
 	var found verdict
-	if got := a.callAny(0, op); got.err != nil {
+	if got := a.callInTurn(0, func() operation { return write(a.nextID()) }); got.err != nil {
 		err = failedWrite{got.Operation}
 		found = a.unwritable(err)
 	}

@@ -182,12 +182,17 @@ func (c *cluster) learn(op operation, r result) {
 
 // callAny calls the servers in turn until a server accepts. It begins with the server that has last confirmed a write.
 // It returns the last result.
-func (c *caller) callAny(round int, op operation) (r result) {
+func (c *caller) callAny(round int, op operation) result {
+	return c.callInTurn(round, func() operation { return op })
+}
+
+// callInTurn is like [caller.callAny], but each call gets its own operation.
+func (c *caller) callInTurn(round int, next func() operation) (r result) {
 	var node string
 	c.simulator(func() { node = c.accepting() })
 	for range c.called() {
-		if r = c.call(round, op, node); r.err != nil && r.redirect != "" {
-			r = c.call(round, op, r.redirect)
+		if r = c.call(round, next(), node); r.err != nil && r.redirect != "" {
+			r = c.call(round, next(), r.redirect)
 		}
 		if r.err == nil {
 			break

@@ -257,9 +257,14 @@ func (k *keys) finish(a *audit) verdict {
 // finishSwap demands that a swap can still win at some server.
 func (k *keys) finishSwap(a *audit, key string) (err error) {
 	var old string // "" if the value is not known
+	var put operation
+	newPut := func(id string) operation {
+		put = k.put(key, id)
+		return put
+	}
 	a.repeat(func() bool {
-		if put := k.put(key, a.nextID()); old == "" {
-			if err = a.tryWrite(put); err != nil {
+		if old == "" {
+			if err = a.tryWrite(newPut); err != nil {
 				return false
 			}
 			old = put.value()

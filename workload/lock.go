@@ -256,7 +256,7 @@ func (l *lock) parts() []part {
 func (l *lock) finish(a *audit) verdict {
 	var err error
 	acquire := func() bool {
-		err = a.tryWrite(l.acquire(a.nextID()))
+		err = a.tryWrite(l.acquire)
 		return err == nil
 	}
 	if l.Lease == 0 || !l.contest(a, acquire) {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -455,4 +456,30 @@ func TestErrorWithALateEffectIsUnknown(t *testing.T) {
 		workload.Add(w, workload.Options{Without: workload.Progress, Takeover: 8 * time.Second}, s.counter())
 		w.Faults(nil)
 	})
+}
+
+// TestFinalWritesHaveUniqueValues has servers that leave the outcome of each write open. The same value at two of them would look
+// like a second bug.
+func TestFinalWritesHaveUniqueValues(t *testing.T) {
+	for _, name := range []string{"keys", "lock", "log", "set"} {
+		var repeated string
+		wantVerdict(t, 1, "no server confirms a write", func(w *faultline.World) {
+			isSent := map[string]bool{}
+			workload.Add(w, withoutFailover, addFronts(w, afterKill(func(f *front, c command) reply {
+				if !slices.Contains([]string{"put", "acquire", "append", "insert"}, c.Do) {
+					return f.apply(c)
+				}
+				if isSent[c.Value] {
+					repeated = c.Value
+				}
+				isSent[c.Value] = true
+				return reply{Failure: "the outcome is unknown"}
+			})).workloads(name)...)
+			w.Faults(nil)
+			w.Script(killOf("n3"))
+		})
+		if repeated != "" {
+			t.Errorf("%s: %s is written twice", name, repeated)
+		}
+	}
 }
