@@ -56,15 +56,35 @@ func (r request) readPage(c Call, after string) ([]string, error) {
 // sortLikeNames gives members the order that they have in a body, if they are the names of a JSON object. Decoding loses
 // that order, and the last member is the cursor.
 func sortLikeNames(members []string, body string) {
-	positionOf := func(member string) int { return strings.Index(body, member+`":`) }
-	if len(members) == 0 || positionOf(members[0]) < 0 {
+	if len(members) == 0 || !strings.Contains(body, members[0]+endOfName) {
 		return
 	}
-	positions := make(map[string]int, len(members))
-	for _, member := range members {
-		positions[member] = positionOf(member)
-	}
+	positions := positionsOfNames(members, body)
 	slices.SortStableFunc(members, func(a, b string) int { return positions[a] - positions[b] })
+}
+
+const endOfName = `":`
+
+// positionsOfNames returns the number of the first name in a body that ends with each member. It is 0 if there is no such name.
+func positionsOfNames(members []string, body string) map[string]int {
+	positions := make(map[string]int, len(members))
+	var lengths []int
+	for _, member := range members {
+		if positions[member] = 0; !slices.Contains(lengths, len(member)) {
+			lengths = append(lengths, len(member))
+		}
+	}
+	number := 0
+	for text := range strings.SplitSeq(body, endOfName) {
+		number++
+		for _, length := range lengths {
+			end := text[max(len(text)-length, 0):]
+			if position, isMember := positions[end]; isMember && position == 0 {
+				positions[end] = number
+			}
+		}
+	}
+	return positions
 }
 
 var anyMember = regexp.MustCompile(memberPrefix + `-c\d+(?:-\d+)+` + valueEnd)
