@@ -2,6 +2,7 @@
 //
 // The takeover of an outage is the time from its start until clients are served again. Only operations that begin and
 // succeed during the outage count. So the measurement needs only a history, and knows no timeout of any library.
+// It is an upper bound for the time that the servers need, because clients pause and wait for their own timeouts.
 package takeover
 
 import (
