@@ -223,6 +223,27 @@ func TestNondeterminismIsFound(t *testing.T) {
 	}
 }
 
+// The replay command of nondeterminism fails again, also if the seed shows nothing by itself.
+func TestReplayOfNondeterminismFails(t *testing.T) {
+	t.Parallel()
+	variables := regexp.MustCompile(`FAULTLINE_\w+=\S+`)
+	for scenario, settings := range map[string][]string{
+		"package-state":       nil,
+		"slow-process-state":  {"FAULTLINE_SEEDS=150", "FAULTLINE_PARALLEL=2"},
+		"state-of-other-seed": {"FAULTLINE_SEEDS=3"},
+	} {
+		command := runScenario(t, scenario, settings...).report(t).Replay.Command
+		if namesSeed := strings.Contains(command, "FAULTLINE_SEED="); namesSeed != (settings == nil) {
+			t.Errorf("%s: the replay command is %s", scenario, command)
+		}
+		runScenario(t, scenario, variables.FindAllString(command, -1)...).wants(t, "faultline: determinism at ")
+	}
+	dir := runScenario(t, "package-state").dir(t)
+	for _, setting := range []string{"FAULTLINE_REPLAY=" + dir, "FAULTLINE_SCHEDULE=" + filepath.Join(dir, "schedule.json")} {
+		runScenario(t, "package-state", setting).wants(t, "faultline: determinism at ")
+	}
+}
+
 func TestScheduleThatDoesNotReplayIsNoPin(t *testing.T) {
 	t.Parallel()
 	o := runScenario(t, "no-replay", "FAULTLINE_SHRINK=off")

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -117,7 +118,11 @@ func cluster(w *World, hook func(e *echo)) []*Node {
 	return servers
 }
 
-var packageState int // what a scenario leaves behind on purpose
+// Scenarios leave these behind on purpose.
+var (
+	packageState int
+	seedsSoFar   []uint64
+)
 
 // plain runs the cluster with a hook that is called for each message.
 func plain(hook func(t *testing.T, w *World, e *echo)) func(*testing.T, *World) {
@@ -386,6 +391,13 @@ func stateScenarios() map[string]scenario {
 			packageState++
 			e.n.Log("count", kernel.Int("n", int64(packageState)))
 		})},
+		"state-of-other-seed": {setup: func(_ *testing.T, w *World) {
+			cluster(w, nil)
+			if seedsSoFar = append(seedsSoFar, w.Seed()); slices.Index(seedsSoFar, w.Seed()) > 0 {
+				w.Sim().Log("earlier", kernel.Int("runs", int64(len(seedsSoFar))))
+				w.Final("alone", func() error { return errors.New("another seed has run") })
+			}
+		}},
 		"no-replay": {setup: plain(func(_ *testing.T, w *World, _ *echo) {
 			if !w.Sim().ChoicePoint("any").Replaying() && w.Sim().Now() > kernel.Time(time.Second) {
 				w.Fail("drawn", "only a run from a seed fails")

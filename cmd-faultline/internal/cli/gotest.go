@@ -52,6 +52,9 @@ func (s *session) testCommand(a *artifact.Artifact, dir, schedule, within string
 			in.Env = append(in.Env, variable.Name+"="+variable.Value)
 		}
 	}
+	if f := a.Report.Failure; f != nil && f.Kind == "determinism" { // one run shows no difference
+		in.Env = append(in.Env, "FAULTLINE_CHECK_DETERMINISM=1")
+	}
 	text := in.String()
 	if artifact.Visible(text) != text {
 		return nil, "", fmt.Errorf("the command for %s has hidden characters and is not run: %s", dir, text)

@@ -29,6 +29,19 @@ func TestScheduleIsReplayedWithin(t *testing.T) {
 	}
 }
 
+func TestNondeterminismIsReplayedTwice(t *testing.T) {
+	const dir = "testdata/artifacts/lost"
+	a, err := artifact.Read(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	here := t.TempDir()
+	a.Report.Failure.Kind, a.Report.Package, a.Report.Replay = "determinism", "-", artifact.Replay{Dir: here}
+	if _, text, err := (&session{}).testCommand(a, dir, "", here); err != nil || !strings.Contains(text, "FAULTLINE_CHECK_DETERMINISM=1") {
+		t.Errorf("the command is %s (%v)", text, err)
+	}
+}
+
 // What is printed does in a shell what is run without one, whatever is in the
 // paths.
 func TestPrintedCommandsWorkInAShell(t *testing.T) {

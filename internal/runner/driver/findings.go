@@ -185,11 +185,12 @@ func (f *findings) addRepeat(a *attempt, told *sighting) {
 }
 
 // noteReport keeps what the report of a failure has shown. recorded is that failure after its second run.
-func (f *findings) noteReport(first, recorded *kernel.Failure, told Report) {
+func (f *findings) noteReport(j job, first, recorded *kernel.Failure, told Report) {
 	for _, known := range f.all {
 		if known.failure != first {
 			continue
 		}
+		known.job.command = j.command
 		if known.text = told.Text; told.Diagnosis == nil {
 			continue
 		}
@@ -306,6 +307,7 @@ func (f *findings) tellAll() {
 		if first := group[0]; !first.isTold {
 			f.publish()
 			f.explain(first)
+			f.Summary.Findings[i].Replay = f.replayCommand(first.job) // its second run may have differed
 			f.T.Error(actions.Defuse(f.Summary.Findings[i].Text(i+1, f.textOf(first))))
 			f.Reporter.ShowPanics(f.T)
 		} else if f.Env.OwnSeeds() {
@@ -325,8 +327,9 @@ func (f *findings) explain(s *sighting) {
 	if x.Failure == nil || f.runner.leakedGoroutine {
 		return
 	}
-	c := f.runner.caseOf(f.T, s.headedJob(), s.recipe)
-	if full := postmortem.Record(c.Runner, s.recipe, x); !f.runner.leakedGoroutine {
+	if full := postmortem.Record(f.runner.in(f.T), s.recipe, x); !f.runner.leakedGoroutine {
+		s.job.command = f.runner.commandOfDifference(s.job, x.Failure)
+		c := f.runner.caseOf(f.T, s.headedJob(), s.recipe)
 		s.text = f.kind.Explain(f.explainer, c, full, x.Failure).Text
 	}
 }

@@ -22,27 +22,40 @@ import (
 // freshTime is how much real time a seed may take in a process of its own.
 const freshTime = time.Minute
 
-// freshTrace runs a seed as the first one of a new process, and returns its trace.
-func (rn *runner) freshTrace(t *testing.T, of artifact.Run) ([]kernel.Record, error) {
-	t.Helper()
+// askFresh sends one request to a new process that has a further setting. call is nil if that process has not started.
+// lost says why it has ended early.
+func (rn *runner) askFresh(setting string, r request) (call *pool.Call, lost []string) {
 	end := time.Now().Add(freshTime)
 	if !rn.deadline.IsZero() && rn.deadline.Before(end) {
 		end = rn.deadline
 	}
+	fresh := pool.Start(rn.T, pool.Options{Size: 1, Env: []string{setting}})
+	for _, w := range fresh.Workers() {
+		call = w.Send(r.encode())
+	}
+	fresh.Close(time.Until(end))
+	return call, fresh.Lost()
+}
+
+// failsAlone reports whether a seed fails in a new process that runs it twice.
+func (rn *runner) failsAlone(of artifact.Run) bool {
+	call, _ := rn.askFresh(runTwice, request{Run: of.String()})
+	v := replyOf[verdict](call)
+	return v != nil && v.Failure != ""
+}
+
+// freshTrace runs a seed as the first one of a new process, and returns its trace.
+func (rn *runner) freshTrace(t *testing.T, of artifact.Run) ([]kernel.Record, error) {
+	t.Helper()
 	file, err := os.CreateTemp("", "faultline-trace-")
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = errors.Join(file.Close(), os.Remove(file.Name())) }()
-	fresh := pool.Start(rn.T, pool.Options{Size: 1, Env: []string{env.Prefix + "CHECK_DETERMINISM=0"}})
-	var call *pool.Call
-	for _, w := range fresh.Workers() {
-		call = w.Send(request{Run: of.String(), TraceFile: file.Name()}.encode())
-	}
-	fresh.Close(time.Until(end))
+	call, lost := rn.askFresh(env.Prefix+"CHECK_DETERMINISM=0", request{Run: of.String(), TraceFile: file.Name()})
 	trace, err := decodeTrace(file)
 	if err != nil {
-		said := strings.Join(fresh.Lost(), "; ")
+		said := strings.Join(lost, "; ")
 		if call != nil {
 			said += string(call.Printed)
 		}

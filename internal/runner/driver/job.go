@@ -36,6 +36,7 @@ type job struct {
 	how        string              // such a schedule differs from the pin
 	heading    *report.Heading     // nil unless its failure is a finding
 	cause      *finding.Cause      // of its failure, if that has a diagnosis; may be nil
+	command    string              // replays its failure, if the usual command would not; see [runner.commandOfDifference]
 	leadSeed   bool                // the first of the seeds that the test's name decides
 
 	search       bool // it is an enumerated schedule

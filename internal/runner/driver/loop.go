@@ -217,7 +217,7 @@ func (l *loop) runsTwice(r *search.Run, a *attempt) bool {
 	if a.run.Failure != nil || a.run.SetupErr != nil {
 		return false
 	}
-	isDue := a.job.leadSeed && !r.Heavy && !l.repeatsLater(a.job, a.run)
+	isDue := a.job.leadSeed && !r.Heavy && !l.repeatsLater(a.job, a.run) || a.job.expectsDifference()
 	return l.Env.Rerun == env.RerunAll || l.Env.Rerun == env.RerunFirst && isDue
 }
 

@@ -30,6 +30,9 @@ func (c *State) replayCommand(j job, further ...string) string {
 	if j.resume != nil {
 		return j.resume.Command
 	}
+	if j.command != "" {
+		return j.command
+	}
 	if j.needsArtifact() && c.Reporter.Artifacts == "off" {
 		return "none (only an artifact can hold the schedule of this run, and artifacts are turned off)"
 	}

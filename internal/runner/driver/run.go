@@ -53,11 +53,13 @@ func (s *Sweep) pass(t *testing.T, j job, x *run.Result) {
 func (s *Sweep) fail(t *testing.T, j job, r run.Config, x *run.Result) {
 	t.Helper()
 	defer s.Reporter.ShowPanics(t)
-	c, first := s.runner.caseOf(t, j, r), x.Failure // recording can replace the failure
-	full := postmortem.Record(c.Runner, r, x)
+	first := x.Failure // recording can replace the failure
+	full := postmortem.Record(s.runner.in(t), r, x)
 	if s.isKnown(x) { // two runs differ, as is known
 		return
 	}
+	j.command = s.runner.commandOfDifference(j, x.Failure)
+	c := s.runner.caseOf(t, j, r)
 	if j.replay != nil && full.System != nil && !j.nearPin && !j.search {
 		t.Log("faultline: " + replayed(j.replay, full))
 	}
@@ -81,7 +83,7 @@ func (s *Sweep) fail(t *testing.T, j job, r run.Config, x *run.Result) {
 	if !told.IsWarning {
 		t.Fail()
 	}
-	s.findings.noteReport(first, x.Failure, told)
+	s.findings.noteReport(j, first, x.Failure, told)
 	s.findings.noteRecorded(x.Failure, full)
 	s.results(t, j, x)
 }
