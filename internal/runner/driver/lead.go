@@ -38,7 +38,13 @@ func (c *State) repeatsLater(j job, x *run.Result) bool {
 // repeatLeadBefore makes that second run if r is the first full seed. It reports whether it has.
 func (s *Sweep) repeatLeadBefore(t *testing.T, r *search.Run) bool {
 	t.Helper()
-	if s.lead == nil || !s.lead.isDue || r.Kind != search.Random || run.IsSmall(r.Name.Seed) {
+	return r.Kind == search.Random && !run.IsSmall(r.Name.Seed) && s.repeatLead(t)
+}
+
+// repeatLead makes that second run if it is still due. It reports whether it has.
+func (s *Sweep) repeatLead(t *testing.T) bool {
+	t.Helper()
+	if s.lead == nil || !s.lead.isDue {
 		return false
 	}
 	config := s.recipe(s.lead.job)
@@ -83,6 +89,15 @@ func (s *Sweep) checkLead() bool {
 		}
 		s.fail(t, s.lead.job, r, x)
 	})
+}
+
+// checkLeadAtEnd is [Sweep.checkLead] for a search that is over, perhaps before its first full seed.
+func (s *Sweep) checkLeadAtEnd() {
+	s.T.Helper()
+	if s.CanRepeat() {
+		s.repeatLead(s.T)
+	}
+	s.checkLead()
 }
 
 // differingRepeat returns the verdict on a repeat of the first seed that has had another trace. It returns nil if there is none,

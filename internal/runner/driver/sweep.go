@@ -142,8 +142,8 @@ func (s *Sweep) Run() (unavailable *run.SkipError) {
 	if s.unavailable != nil {
 		return s.unavailable
 	}
-	if !s.T.Failed() {
-		s.checkLead()
+	if isStopped := s.T.Failed() && (l.isOver || s.late); !isStopped {
+		s.checkLeadAtEnd()
 	}
 	s.workers.close()
 	s.workers.reportLost(s.T)

@@ -1,0 +1,48 @@
+package workload_test
+
+import (
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/faultline"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/world/startup"
+	"github.com/hmdsefi/faultline/workload"
+)
+
+// These tests read what a search with a workload tells its user. Each runs itself in a child process.
+
+// childOutput runs the tests of a pattern in a child process, and returns what they print.
+func childOutput(pattern string, settings ...string) string {
+	child := exec.Command(os.Args[0], "-test.v", "-test.run="+pattern)
+	child.Env = append(child.Environ(), "IS_CHILD=1", "FAULTLINE_ARTIFACTS=off", "FAULTLINE_SHRINK=off", "FAULTLINE_PARALLEL=1")
+	child.Env = append(child.Env, settings...)
+	output, _ := child.CombinedOutput() // most of them fail
+	return string(output)
+}
+
+// The search ends with its first full seed, and that seed fails.
+func TestDifferenceIsToldBesideAnotherFailure(t *testing.T) {
+	if os.Getenv("IS_CHILD") != "" {
+		var delay time.Duration
+		faultline.Run(t, faultline.Options{}, func(w *faultline.World) {
+			switch {
+			case run.IsSmall(w.Seed()):
+				w.Sim().After(delay, func() { delay = time.Second })
+			case w.Seed() != startup.FirstSeed:
+				w.Sim().After(0, func() { w.Fail("planted", "a full seed fails") })
+			}
+			workload.Add(w, workload.Options{}, newStore(w, design{}).counter())
+			w.Faults(fault.None())
+		})
+		return
+	}
+	output := childOutput("^"+t.Name()+"$", "FAULTLINE_BUDGET=1ms")
+	if !strings.Contains(output, "a full seed fails") || !strings.Contains(output, "--- FAIL: "+t.Name()+"/first_seed_again") {
+		t.Errorf("want the failure and the difference:\n%s", output)
+	}
+}
