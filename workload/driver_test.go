@@ -46,3 +46,28 @@ func TestDifferenceIsToldBesideAnotherFailure(t *testing.T) {
 		t.Errorf("want the failure and the difference:\n%s", output)
 	}
 }
+
+// The server panics at a large value, which the first run writes. Only some other runs do so, or none.
+func TestPanicInTheFirstRunIsOneFinding(t *testing.T) {
+	if os.Getenv("IS_CHILD") != "" {
+		faultline.Run(t, faultline.Options{}, func(w *faultline.World) {
+			isFirstRun := w.Seed() == startup.FirstSeed
+			serve := func(f *front, c command) reply {
+				if isFirstRun && len(c.Value) > 100 || os.Getenv("PANICS") == "later too" && f.node.Boot() > 1 && w.Seed()%2 == 0 {
+					panic("planted")
+				}
+				return f.apply(c)
+			}
+			workload.Add(w, withoutFailover, addFronts(w, serve).keys())
+		})
+		return
+	}
+	const standIn = "the check has failed in the first run"
+	for _, when := range []string{"later too", "only then"} {
+		output := childOutput("^"+t.Name()+"$", "FAULTLINE_BUDGET=1s", "PANICS="+when)
+		isRed := strings.Contains(output, "--- FAIL: "+t.Name()+" ")
+		if !isRed || !strings.Contains(output, ": 1 finding in ") || strings.Contains(output, standIn) != (when == "only then") {
+			t.Errorf("if it panics %s, the output is:\n%s", when, output)
+		}
+	}
+}

@@ -42,10 +42,11 @@ type job struct {
 	search       bool // it is an enumerated schedule
 	isSystematic bool // a search has proposed its experiment, and counts it
 	isRetry      bool // it repeats a seed without the faults of a finding
+	isCounted    bool // the summary has it already
 }
 
 // countsAsSeed reports whether the summary counts the job among the seeds and the pins.
-func (j job) countsAsSeed() bool { return !j.isSystematic && !j.isRetry }
+func (j job) countsAsSeed() bool { return !j.isSystematic && !j.isRetry && !j.isCounted }
 
 // variant distinguishes runs of the same seed, so that the replay of a schedule does not replace
 // the artifact of the seed.

@@ -127,6 +127,7 @@ func (l *loop) attempt(t *testing.T, r *search.Run) *attempt {
 	default:
 		began, used := time.Now(), cputime.Used()
 		l.runHere(t, r, a)
+		l.sweep.holdStandIn(a)
 		a.took = time.Since(began)
 		l.pace.add(a.took)
 		l.diagnose(t, r, a)

@@ -34,6 +34,7 @@ type Sweep struct {
 	runner   *runner
 	findings *findings
 	waits    waits
+	standIns standIns
 
 	jobs      jobs
 	onlyFinds bool // it looks for one failure, and reports no other
@@ -144,6 +145,7 @@ func (s *Sweep) Run() (unavailable *run.SkipError) {
 	}
 	if isStopped := s.T.Failed() && (l.isOver || s.late); !isStopped {
 		s.checkLeadAtEnd()
+		s.tellStandIns()
 	}
 	s.workers.close()
 	s.workers.reportLost(s.T)

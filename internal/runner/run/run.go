@@ -24,6 +24,7 @@ import (
 // Result is how one run of one seed ended.
 type Result struct {
 	Failure       *kernel.Failure // nil if the run passed
+	StandsInFor   *kernel.Failure // of the rehearsal, if the run fails only because that has; else nil
 	SetupErr      error           // what is wrong with the setup; nothing ran
 	End           kernel.Result   // virtual time, events and trace hash
 	TimeoutReason string          // why the run was abandoned; empty if it ended

@@ -41,6 +41,7 @@ type execution struct {
 	follower    *fate.Follower       // likewise
 	next        run.Next             // event before which the run has stopped
 	goroutine   error                // a callback or proc has started one
+	standsInFor *kernel.Failure      // see [run.Result.StandsInFor]
 
 	overdue    overdue
 	wasOverdue bool // at any time
@@ -198,7 +199,7 @@ func (e *execution) result() *Result {
 	}
 	// Checks and clients are made for the run's length, so they do not judge its overtime.
 	if e.connections == nil || !e.connections.BrokeInOvertime() {
-		x.Failure = e.Sim.Failure()
+		x.Failure, x.StandsInFor = e.Sim.Failure(), e.standsInFor
 	}
 	e.addViolations(x)
 	shorten(x.Failure)

@@ -111,5 +111,6 @@ func (e *execution) failForRehearsal() {
 	if f := e.rehearsal.failure; f != nil && e.Sim.Failure() == nil {
 		message := "this run passes, but the check has failed in the first run, which has no faults\n" + strings.TrimSpace(f.Message+"\n"+f.Stack)
 		e.Sim.Fail(kernel.Failure{Kind: failure.KindFinal, Check: f.Check, Message: message})
+		e.standsInFor = f
 	}
 }
