@@ -71,3 +71,23 @@ func TestPanicInTheFirstRunIsOneFinding(t *testing.T) {
 		}
 	}
 }
+
+// The search has prepared its failovers when its first full seed fails.
+func TestStoppedSearchAsksForNoBudget(t *testing.T) {
+	if os.Getenv("IS_CHILD") != "" {
+		faultline.Run(t, faultline.Options{}, func(w *faultline.World) {
+			if !run.IsSmall(w.Seed()) && w.Seed() != startup.FirstSeed {
+				w.Sim().After(0, func() { w.Fail("planted", "a full seed fails") })
+			}
+			workload.Add(w, workload.Options{}, newStore(w, design{}).counter())
+		})
+		return
+	}
+	const advice = "no takeover was tested"
+	for keepsGoing, want := range map[string]bool{"0": false, "1": true} {
+		output := childOutput("^"+t.Name()+"$", "FAULTLINE_BUDGET=1ms", "FAULTLINE_KEEP_GOING="+keepsGoing)
+		if !strings.Contains(output, "a full seed fails") || strings.Contains(output, advice) != want {
+			t.Errorf("with FAULTLINE_KEEP_GOING=%s, the output is:\n%s", keepsGoing, output)
+		}
+	}
+}

@@ -162,6 +162,9 @@ func (s *Sweep) Run() (unavailable *run.SkipError) {
 		Enumerates: s.jobs.enumerates,
 	}
 	s.Summary.Accounts = end.Claim.Accounts
+	if end.IsStopped || end.IsLate {
+		s.Summary.Accounts.DropBudgetWarnings()
+	}
 	s.reportStalePins()
 	s.kind.Summarize(end)
 	s.saveCoverage(s.T)

@@ -26,6 +26,8 @@ type Account struct {
 	Details  []string // lines for go test -v
 	Notes    []string // ask for no action
 	Warnings []string
+	// BudgetWarnings say what the budget has not reached. See [Accounts.DropBudgetWarnings].
+	BudgetWarnings []string
 
 	CallSites  []artifact.CallSite // for the page of findings
 	Attributes []Attribute         // for go test -json
@@ -48,6 +50,13 @@ func (all Accounts) Of(search string) (_ Account, ok bool) {
 		}
 	}
 	return Account{}, false
+}
+
+// DropBudgetWarnings is for a search that something else has ended, so that a larger budget would not help.
+func (all Accounts) DropBudgetWarnings() {
+	for i := range all {
+		all[i].BudgetWarnings = nil
+	}
 }
 
 // Runs returns how many runs the searches have made.

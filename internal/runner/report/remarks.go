@@ -41,7 +41,7 @@ func (s *Summary) alarms() []artifact.Remark {
 }
 
 func (s *Summary) warningsOfSearches() []artifact.Remark {
-	return asRemarks(gather(s.Accounts, func(a Account) []string { return a.Warnings }))
+	return asRemarks(gather(s.Accounts, func(a Account) []string { return slices.Concat(a.Warnings, a.BudgetWarnings) }))
 }
 
 // notes returns what is worth knowing, and asks for no action.

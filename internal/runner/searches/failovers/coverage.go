@@ -114,7 +114,7 @@ func (c *coverage) account() report.Account {
 	}
 	switch {
 	case c.hasEndedEarly():
-		a.Warnings = []string{"no takeover was tested, because the search has ended before its first failover; raise FAULTLINE_BUDGET"}
+		a.BudgetWarnings = []string{"no takeover was tested, because the search has ended before its first failover; raise FAULTLINE_BUDGET"}
 	case c.mayStall:
 	case c.lacksTakeover() && c.isMeantToBeAlone():
 		a.Notes = []string{c.noTakeover()}
@@ -147,7 +147,7 @@ func (c *coverage) result() string {
 	return text
 }
 
-// hasEndedEarly reports whether the budget has ended before the first failover.
+// hasEndedEarly reports whether the search has ended before the first failover.
 func (c *coverage) hasEndedEarly() bool {
 	return c.failed == 0 && !c.hasAccepted && c.probes == 0 && len(c.situations) == 0 && len(c.servers) > 0
 }

@@ -84,7 +84,7 @@ func TestAcceptedRunDoesNotCountAsFailed(t *testing.T) {
 			}
 			s.Next(time.Hour)
 			s.Learn(&search.Outcome{Failed: true, IsAccepted: isAccepted, Observation: seen})
-			if a := s.coverage.account(); strings.Contains(a.Result, "failed") == isAccepted || len(a.Warnings) > 0 {
+			if a := s.coverage.account(); strings.Contains(a.Result, "failed") == isAccepted || len(a.Warnings)+len(a.BudgetWarnings) > 0 {
 				t.Errorf("after %d passes and a failure (accepted: %v), the summary has %q and %q", passes, isAccepted, a.Result, a.Warnings)
 			}
 		}
