@@ -3,6 +3,7 @@ package workload_test
 import (
 	"os"
 	"os/exec"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -88,6 +89,38 @@ func TestStoppedSearchAsksForNoBudget(t *testing.T) {
 		output := childOutput("^"+t.Name()+"$", "FAULTLINE_BUDGET=1ms", "FAULTLINE_KEEP_GOING="+keepsGoing)
 		if !strings.Contains(output, "a full seed fails") || strings.Contains(output, advice) != want {
 			t.Errorf("with FAULTLINE_KEEP_GOING=%s, the output is:\n%s", keepsGoing, output)
+		}
+	}
+}
+
+// go test names the run of a failover below the subtest of its search.
+func TestNameOfAFailoverMakesOnlyThatRun(t *testing.T) {
+	if os.Getenv("IS_CHILD") != "" {
+		faultline.Run(t, faultline.Options{}, func(w *faultline.World) {
+			w.Invariant("planted", func(*faultline.Node) error {
+				for _, f := range w.Active() {
+					if strings.HasPrefix(f.ID, "failover/") {
+						w.Fail("no failover", "a server is taken away")
+					}
+				}
+				return nil
+			})
+			workload.Add(w, workload.Options{}, newStore(w, design{}).counter())
+		})
+		return
+	}
+	output := childOutput("^"+t.Name()+"$", "FAULTLINE_BUDGET=200ms")
+	failed := regexp.MustCompile(`--- FAIL: (\S+/seed=\S+:failover\S+)`).FindStringSubmatch(output)
+	if failed == nil {
+		t.Fatalf("no failover has failed:\n%s", output)
+	}
+	name := failed[1]
+	ofEditor := "^" + strings.ReplaceAll(regexp.QuoteMeta(name), "/", "$/^") + "$"
+	withoutSearch := t.Name() + name[strings.LastIndex(name, "/"):]
+	for pattern, want := range map[string]string{name: name, ofEditor: name, withoutSearch: withoutSearch} {
+		output := childOutput(pattern, "FAULTLINE_BUDGET=200ms")
+		if !strings.Contains(output, "--- FAIL: "+want) || !strings.Contains(output, "1 finding in 1 run\n") {
+			t.Errorf("-run %s makes other runs:\n%s", pattern, output)
 		}
 	}
 }

@@ -66,8 +66,8 @@ func (j job) variant() string {
 type jobs struct {
 	first []job
 	seeds int
-	run   func(i int) artifact.Run
-	whole bool // the list is the whole one, from its first seed on
+	run   func(i int) artifact.Run // nil if the list has no seeds
+	whole bool                     // the list is the whole one, from its first seed on
 
 	enumerates bool   // this process makes the systematic runs
 	baseSeed   uint64 // 0 if the test's name decides the seeds

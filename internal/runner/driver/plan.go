@@ -131,6 +131,9 @@ func (p *planner) listJobs() (jobs, error) {
 		p.skipEmpty(count, len(e.SeedList))
 		return jobs{seeds: count, run: func(i int) artifact.Run { return e.SeedList[first+i*every] }}, nil
 	}
+	if selected := p.selectedExperiments(); selected != nil {
+		return jobs{first: selected}, nil
+	}
 	pinned, err := pinJobs(p.Test)
 	if err != nil {
 		return jobs{}, err

@@ -199,7 +199,7 @@ func (s *Sweep) settings() search.Settings {
 		Given:      len(s.jobs.first),
 		Seed:       s.jobs.run,
 		Seeds:      s.jobs.seeds,
-		FixedSeeds: !s.HasDefaultSeeds || !s.Env.OwnSeeds(),
+		FixedSeeds: !s.HasDefaultSeeds || !s.Env.OwnSeeds() || s.jobs.run == nil,
 		Enumerates: s.jobs.enumerates,
 		Sites:      s.Env.Sites,
 		Batch:      s.Env.Batch,

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/testpattern"
@@ -80,6 +81,22 @@ func (p Test) selectedBy(pattern string) []string {
 		}
 	}
 	return expressions
+}
+
+// NamedSubtests returns the subtests that the pattern of go test -run spells out, each with all its levels below the test.
+// It returns nil if the pattern selects more, such as all subtests or a choice of names.
+func (p Test) NamedSubtests() []string { return p.namedBy(flagValue("test.run")) }
+
+func (p Test) namedBy(pattern string) (names []string) {
+	plain := strings.NewReplacer(`\Q`, "", `\E`, "", `\`, "", "^", "", "$", "")
+	for _, levels := range testpattern.Below(p.Name, pattern) {
+		name := plain.Replace(strings.Join(levels, "/"))
+		if name == "" || strings.ContainsAny(name, "*?|()[]{}") || !testpattern.Runs(p.Name+"/"+name, pattern, "") {
+			return nil
+		}
+		names = append(names, name)
+	}
+	return names
 }
 
 func flagValue(name string) string {

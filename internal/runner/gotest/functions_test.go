@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/hmdsefi/faultline/internal/testpattern"
@@ -71,6 +72,23 @@ func TestSelectedSubtests(t *testing.T) {
 	} {
 		if got := (Test{Name: "TestKV/a"}).selectedBy(pattern); !slices.Equal(got, want) {
 			t.Errorf("-run %s selects by %q, want %q", pattern, got, want)
+		}
+	}
+}
+
+func TestNamedSubtests(t *testing.T) {
+	for pattern, want := range map[string]string{
+		`TestX/failovers/seed=0x1:a.1`:          "failovers/seed=0x1:a.1",
+		`^TestX$/^more_failovers#01$/^a\.1$`:    "more_failovers#01/a.1",
+		`^\QTestX\E$/^\Qa.1\E$|TestX/b|TestY/c`: "a.1 b",
+		`TestX`:                                 "",
+		`TestX/a|TestX`:                         "",
+		`TestX/a.*`:                             "",
+		`TestX/(a|b)`:                           "",
+		`TestX/a+b`:                             "",
+	} {
+		if got := strings.Join(Test{Name: "TestX"}.namedBy(pattern), " "); got != want {
+			t.Errorf("%s names %q, want %q", pattern, got, want)
 		}
 	}
 }
