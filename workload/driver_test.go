@@ -3,6 +3,7 @@ package workload_test
 import (
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
+	"github.com/hmdsefi/faultline/internal/recheck"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/world/startup"
 	"github.com/hmdsefi/faultline/workload"
@@ -121,6 +123,35 @@ func TestNameOfAFailoverMakesOnlyThatRun(t *testing.T) {
 		output := childOutput(pattern, "FAULTLINE_BUDGET=200ms")
 		if !strings.Contains(output, "--- FAIL: "+want) || !strings.Contains(output, "1 finding in 1 run\n") {
 			t.Errorf("-run %s makes other runs:\n%s", pattern, output)
+		}
+	}
+}
+
+// The user edits both the system and the test, and the test no longer calls Unexpected.
+func TestDroppedUnexpectedIsNoFix(t *testing.T) {
+	if os.Getenv("IS_CHILD") != "" {
+		faultline.Run(t, faultline.Options{}, failsAfterRestart(os.Getenv("ERROR")))
+		return
+	}
+	pattern, artifacts := "^"+t.Name()+"$", t.TempDir()
+	output := childOutput(pattern, "ERROR=internal", "FAULTLINE_ARTIFACTS="+artifacts, "FAULTLINE_BUDGET=100ms")
+	paths, _ := filepath.Glob(filepath.Join(artifacts, "*", "*", recheck.FileName))
+	if len(paths) != 1 {
+		t.Fatalf("the search has written %d lists of findings:\n%s", len(paths), output)
+	}
+	list, err := recheck.Read(paths[0])
+	if err != nil {
+		t.Fatal(err)
+	}
+	list.Program.Binary, list.Program.Files = "older", map[string]string{"...": "older"}
+	for tests, want := range map[string]string{list.Program.Tests: recheck.NotSeen, "older": recheck.Unclear} {
+		list.Program.Tests = tests
+		if err := list.Write(paths[0]); err != nil {
+			t.Fatal(err)
+		}
+		output = childOutput(pattern, "ERROR=unavailable", "FAULTLINE_RECHECK="+paths[0], "FAULTLINE_BUDGET=100ms")
+		if !strings.Contains(output, "finding 1: "+want) {
+			t.Errorf("if the tests were %s, want the verdict %q:\n%s", tests, want, output)
 		}
 	}
 }

@@ -169,12 +169,15 @@ func (p *Program) ChangesSince(was *Program, dir string) (c Changes) {
 }
 
 // Doubt says why the changes cannot be the fix of a finding, or returns "". Only a place in a test file shows
-// that the bug can be in such a file.
-func (c Changes) Doubt(f Finding) string {
+// that the bug can be in such a file. undeclared names a check of the finding that no passing run shows, or is empty.
+func (c Changes) Doubt(f Finding, undeclared string) string {
 	isOutsideTests := !strings.Contains(f.Place, "_test.go:")
 	switch {
 	case len(c.variables) > 0:
 		return "the environment differs: when the test failed, " + strings.Join(c.variables, ", and ") + "; use the same variables"
+	case c.hasTests && undeclared != "":
+		return fmt.Sprintf("its runs pass, but the test files have changed, and no passing run shows whether they still have the check %q; "+
+			"recheck with the old test files, or see that they still use its World.Fail or Unexpected and run the whole test", undeclared)
 	case c.hasData:
 	case !c.hasBinary:
 		return "its runs pass, but the program has not changed; something else differs from the failing test"

@@ -10,7 +10,7 @@ import (
 func TestDoubt(t *testing.T) {
 	for name, c := range map[string]struct {
 		edit, binary, variable, place string
-		want                          string
+		undeclared, want              string
 	}{
 		"nothing has changed":       {binary: "old", want: "the program has not changed"},
 		"the service":               {edit: "store/store.go", binary: "new"},
@@ -23,6 +23,8 @@ func TestDoubt(t *testing.T) {
 		"the test and the service":  {edit: "a_test.go store/store.go", binary: "new"},
 		"code that is not linked":   {edit: "store/store.go", binary: "old", want: "the program has not changed"},
 		"a service in the test":     {edit: "a_test.go", binary: "new", place: "a_test.go:1"},
+		"an undeclared check":       {edit: "store/store.go", binary: "new", undeclared: "a"},
+		"that check may be gone":    {edit: "a_test.go store/store.go", binary: "new", undeclared: "a", want: `the check "a"`},
 		"a variable is gone":        {edit: "store/store.go", binary: "new", variable: "MODE=", want: "MODE was set"},
 		"another value":             {edit: "store/store.go", binary: "new", variable: "MODE=safe", want: "MODE had another value"},
 		"a new variable":            {edit: "store/store.go", binary: "new", variable: "SAFE=1", want: "SAFE was not set"},
@@ -49,7 +51,7 @@ func TestDoubt(t *testing.T) {
 				t.Setenv(name, value)
 				read = append(read, name)
 			}
-			got := NewProgram(c.binary, read).ChangesSince(was, dir).Doubt(Finding{Place: c.place})
+			got := NewProgram(c.binary, read).ChangesSince(was, dir).Doubt(Finding{Place: c.place}, c.undeclared)
 			if !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
 				t.Errorf("the doubt is %q, want %q", got, c.want)
 			}

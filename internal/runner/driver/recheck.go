@@ -26,6 +26,7 @@ import (
 //   - Nothing has changed, or only the test's files have, and the finding has no line in them.
 //   - An environment variable that the test reads is missing, is new, or has another value.
 //   - The test has lost a step, a check, a promise or a fault that the finding needs (recheck_means.go).
+//   - The test's files have changed, and no run can show whether they still have the check.
 //   - The record of the finding lacks the evidence for these checks, or it is from an ordinary test.
 //
 // The files and variables that a test reads are known only if it has ordinary programs.
@@ -197,7 +198,7 @@ func (s *Sweep) doubtPasses() {
 		case changes == nil:
 			sus.doubt = "its runs pass, but its record has no evidence for a fix, because an older version of faultline wrote it; run the whole test"
 		default:
-			sus.doubt = changes.Doubt(sus.Finding)
+			sus.doubt = changes.Doubt(sus.Finding, s.undeclaredCheck(sus))
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/finding"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 )
 
@@ -57,7 +58,7 @@ func (c *State) meansWith(x *run.Result, wantsCheck func(name string) bool, want
 	}
 	for _, check := range x.System.Tally.Checks {
 		if wantsCheck(check) {
-			means = append(means, fmt.Sprintf("the check %q", check))
+			means = append(means, meansOfCheck(check))
 		}
 	}
 	for _, rule := range slices.Concat(x.System.Rules, x.System.Tally.ServiceRules) {
@@ -69,6 +70,22 @@ func (c *State) meansWith(x *run.Result, wantsCheck func(name string) bool, want
 		means = append(means, "a rule of its own for file errors, such as fault.BadCalls()")
 	}
 	return means
+}
+
+func meansOfCheck(name string) string { return fmt.Sprintf("the check %q", name) }
+
+// undeclaredCheck returns a check of a finding that shows only when it fails, or "". World.Fail and workload.Unexpected
+// are such checks. A kind of test that names its own means knows its checks by those.
+func (s *Sweep) undeclaredCheck(sus *suspect) string {
+	if s.policy.Recheck.Means != nil {
+		return ""
+	}
+	for _, j := range sus.jobs {
+		if j.expect.Kind == failure.KindUser && !s.runner.means[meansOfCheck(j.expect.Check)] {
+			return j.expect.Check
+		}
+	}
+	return ""
 }
 
 // meansOfCauses returns the means that only the kind of test knows.
