@@ -63,7 +63,7 @@ func (w *World) role(call, name string, has func(n *Node) bool, add func(string,
 	}
 	add(name, func(k *kernel.Node) bool {
 		n := w.node(k)
-		return n != nil && w.parts.Programs.Holds(func() bool { return has(n) })
+		return n != nil && w.parts.Programs.Holds(&name, func() bool { return has(n) })
 	})
 }
 
@@ -76,7 +76,7 @@ func (w *World) State(name string, holds func() bool) {
 	case holds == nil:
 		w.parts.Machines.Injector.State(name, nil) // which reports the mistake
 	default:
-		w.parts.Machines.Injector.State(name, func() bool { return w.parts.Programs.Holds(holds) })
+		w.parts.Machines.Injector.State(name, func() bool { return w.parts.Programs.Holds(&name, holds) })
 	}
 }
 

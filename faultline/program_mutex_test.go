@@ -3,6 +3,8 @@ package faultline
 import (
 	"errors"
 	"fmt"
+	"os"
+	"os/exec"
 	"strings"
 	"sync"
 	"testing"
@@ -211,4 +213,28 @@ func TestStallWithMutexIsNoFailure(t *testing.T) {
 		})
 		w.Invariant("equal", func(*Node) error { return p.areEqual() })
 	})
+}
+
+func TestCheckThatWaitsForProgramIsNamed(t *testing.T) {
+	needsPrograms(t)
+	if os.Getenv("IS_CHILD") != "" {
+		Run(t, Options{Seeds: 1, Timeout: 3 * time.Second}, func(w *World) {
+			ticks := make(chan bool)
+			w.GoServer("ticker", func(*Node) {
+				for range time.Tick(time.Second) {
+					ticks <- true
+				}
+			})
+			w.Invariant("it ticks", func(*Node) error {
+				<-ticks
+				return nil
+			})
+		})
+		return
+	}
+	child := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
+	child.Env = append(cleanEnv(), "IS_CHILD=1", "FAULTLINE_ARTIFACTS=off")
+	output, _ := child.CombinedOutput() // it fails
+	o := outcome{text: string(output)}
+	o.wants(t, `the function of "it ticks" waits for a channel`, "guard it with a mutex", "program_mutex_test.go:")
 }

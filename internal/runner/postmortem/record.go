@@ -8,6 +8,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/shrinker"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo"
 )
 
 // Record runs a failing seed again with a full trace. A run that hangs is recorded up to the event
@@ -16,6 +17,9 @@ func Record(rn Runner, r run.Config, x *run.Result) *run.Result {
 	hung := x.TimeoutReason != ""
 	if hung && x.Begun <= 1 && !x.InFinalCheck {
 		return x // it hangs before there is anything to record
+	}
+	if hung && simgo.Available() {
+		return x // it keeps the simulated runtime, so a second run would only wait for the watchdog
 	}
 	nameBusiestLine(rn, r, x.Failure)
 	r = Recording(r)

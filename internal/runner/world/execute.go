@@ -150,11 +150,19 @@ func (e *execution) watch(deadline time.Time) *Result {
 	return e.result()
 }
 
+// waitsInCallback explains a check, a role or a state that hangs. It takes its name, and what it waits for.
+const waitsInCallback = `the function of %q waits for %s, but no virtual time passes until it returns
+let the program keep its state in a variable, guard it with a mutex, and read that variable there`
+
 // abandon returns the result of a run that hangs.
 func (e *execution) abandon(reason string) *Result {
 	x, activity := &Result{}, e.activity.Load()
 	if err := e.Programs.Refusal(); err != nil { // the callback tries again and again
 		reason = err.Error() + "\n" + reason
+	}
+	stack := watchdog.StuckStacks()
+	if name, what := e.Programs.Tried(), watchdog.WaitOf(stack); name != nil && what != "" {
+		reason = fmt.Sprintf(waitsInCallback, *name, what) + "\n" + reason
 	}
 	x.TimeoutReason, x.Begun = reason, e.progress.Load()
 	x.InFinalCheck = activity != nil && activity != watchdog.Preparing
@@ -163,7 +171,7 @@ func (e *execution) abandon(reason string) *Result {
 		Check:   failure.KindTimeout,
 		Event:   x.Begun,
 		Message: reason,
-		Stack:   watchdog.StuckStacks(),
+		Stack:   stack,
 	}
 	return x
 }

@@ -183,7 +183,7 @@ func (s *Set) callFinal(f final) (text string, err error) {
 	s.activity.Store(&f.name)
 	err = s.sim.Guard(f.name, func() error {
 		s.debugger.BeforeCheck(f.name, f.check)
-		err := s.programs.Try(f.check)
+		err := s.programs.Try(&f.name, f.check)
 		if err != nil {
 			text = err.Error() // the user's code too
 		}

@@ -82,7 +82,7 @@ func (s *Set) ArmDeadlines() {
 			if now := s.sim.Now(); now < kernel.Time(s.phases.Quiet) {
 				return kernel.HoldsUntil(s.phases.Quiet)
 			}
-			err := s.programs.Try(e.check)
+			err := s.programs.Try(&e.name, e.check)
 			if err == nil {
 				e.done = true
 				return kernel.HoldsUntil(kernel.MaxTime)

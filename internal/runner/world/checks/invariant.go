@@ -40,7 +40,7 @@ func (v *invariant) afterEvent(n *kernel.Node) error {
 // catchUp makes the calls that are owed, up to the first error.
 func (v *invariant) catchUp() error {
 	for len(v.owed) > 0 {
-		err := v.programs.Try(func() error { return v.check(v.owed[0]) })
+		err := v.programs.Try(&v.name, func() error { return v.check(v.owed[0]) })
 		if !errors.Is(err, simgo.ErrLocked) {
 			v.owed = slices.Delete(v.owed, 0, 1)
 		}

@@ -199,7 +199,7 @@ func (p *progress) askIfDue() kernel.Time {
 	case now < since.Add(p.within):
 		return since.Add(p.within)
 	}
-	err := p.programs.Try(func() error { return p.check(p.enough.since, since) })
+	err := p.programs.Try(&p.name, func() error { return p.check(p.enough.since, since) })
 	if errors.Is(err, simgo.ErrLocked) { // it may wait for the mutex as long as for the progress
 		if p.lockedSince <= since {
 			p.lockedSince = now

@@ -35,7 +35,7 @@ func (s *Set) Sometimes(name string, holds func() bool) {
 	p := &property{kind: run.PropertySometimes, name: name}
 	s.properties = append(s.properties, p)
 	s.sim.Invariant(name, func(*kernel.Node) error {
-		if !s.programs.Holds(holds) {
+		if !s.programs.Holds(&name, holds) {
 			return nil
 		}
 		p.met = true

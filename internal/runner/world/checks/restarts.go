@@ -33,7 +33,7 @@ func (s *Set) Restarts(name string, restart func(*machines.Machine, *simdisk.Vol
 		if n == nil || !r.isDue(n) {
 			return nil
 		}
-		err := s.programs.Try(func() error { return r.check(n) })
+		err := s.programs.Try(&name, func() error { return r.check(n) })
 		if errors.Is(err, simgo.ErrLocked) {
 			r.of(k).sent = true // so its next event is another moment
 			return nil

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/hmdsefi/faultline/internal/runner/logs"
@@ -45,6 +46,7 @@ type Set struct {
 	machines *machines.Set
 	failStop func(n *kernel.Node, message string) bool // nil: every panic fails the run
 	refused  bool                                      // a setup error already says why there is no runtime
+	tried    atomic.Pointer[string]                    // see [Set.Tried]
 
 	nextOffset time.Duration // of the next server's wall clock
 
@@ -70,17 +72,21 @@ func New(m *machines.Set, rt *simgo.Runtime, cfg Config) *Set {
 func (p *Set) Any() bool { return p.Files != nil }
 
 // Try calls a callback of the test, and returns its error. It returns [simgo.ErrLocked] if the callback needs a mutex that
-// a program holds now.
-func (p *Set) Try(callback func() error) error {
+// a program holds now. name is that of its check, role or state. It is a pointer, so that a call allocates nothing.
+func (p *Set) Try(name *string, callback func() error) error {
 	if !p.Any() {
 		return callback()
 	}
+	defer p.tried.Store(p.tried.Swap(name))
 	return p.Runtime.Try(callback)
 }
 
+// Tried returns the name of the callback that [Set.Try] is calling, or nil. Any goroutine may ask.
+func (p *Set) Tried() *string { return p.tried.Load() }
+
 // Holds is [Set.Try] for a predicate, which does not hold while it needs such a mutex.
-func (p *Set) Holds(predicate func() bool) (holds bool) {
-	err := p.Try(func() error {
+func (p *Set) Holds(name *string, predicate func() bool) (holds bool) {
+	err := p.Try(name, func() error {
 		holds = predicate()
 		return nil
 	})

@@ -94,6 +94,23 @@ func runningChecker(stack string) string {
 	return ""
 }
 
+// WaitOf says what the first goroutine of [StuckStacks] waits for, such as "a channel". It returns "" if that is neither a
+// channel nor another goroutine nor time, or if a checker waits for its own goroutines.
+func WaitOf(stacks string) string {
+	head, _, _ := strings.Cut(stacks, "\n")
+	_, state, _ := strings.Cut(head, "[")
+	switch {
+	case runningChecker(stacks) != "":
+	case strings.HasPrefix(state, "chan "), strings.HasPrefix(state, "select"):
+		return "a channel"
+	case strings.HasPrefix(state, "sync.Cond"), strings.HasPrefix(state, "sync.WaitGroup"):
+		return "another goroutine"
+	case strings.HasPrefix(state, "sleep"):
+		return "the end of time.Sleep"
+	}
+	return ""
+}
+
 // StuckStacks returns the stacks of the goroutines that run the simulation and are not just waiting to
 // be resumed. If the simulation runs the body of a test, it returns the stacks of the body and its subtests.
 func StuckStacks() string {
