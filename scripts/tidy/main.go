@@ -1,7 +1,7 @@
 // Command tidy is go mod tidy for modules whose siblings are not released. It tidies
 // a copy of each go.mod that replaces the siblings with their folders. Then it writes
 // go.mod and go.sum back without those replacements, or with -check only names the
-// files that would change.
+// files that would change. Without -check it also completes go.work.sum.
 package main
 
 import (
@@ -31,7 +31,24 @@ func run(w *workspace.Workspace, dir string, check bool) error {
 	if check && len(changed) > 0 {
 		return fmt.Errorf("not tidy: %s\nrun: GOWORK=off go run -C scripts ./tidy", strings.Join(changed, ", "))
 	}
+	if !check {
+		if err := completeWorkSum(w); err != nil {
+			return err
+		}
+	}
 	fmt.Printf("tidy: %d modules, %d changed\n", len(w.Modules), len(changed))
+	return nil
+}
+
+// completeWorkSum adds the checksums of the workspace's whole module graph to go.work.sum. A build needs only some of them,
+// but go doc and editors load that graph, and would change the file in each clone.
+func completeWorkSum(w *workspace.Workspace) error {
+	cmd := exec.Command("go", "list", "-m", "all")
+	cmd.Dir = w.Root
+	cmd.Env = append(cmd.Environ(), "GOWORK="+filepath.Join(w.Root, "go.work"))
+	if out, err := cmd.CombinedOutput(); err != nil {
+		return fmt.Errorf("go list -m all: %w\n%s", err, out)
+	}
 	return nil
 }
 
