@@ -127,14 +127,14 @@ func (a *Ledger) New() (signatures []string, headlines map[string]string) {
 		signatures = append(signatures, c.Signature(a.test))
 		fits := func(e example) bool { return e.Cause.Trigger == c.Trigger && c.Accepts(e.Cause) }
 		if i := slices.IndexFunc(a.examples, fits); i >= 0 {
-			headlines[c.Signature(a.test)] = a.examples[i].headline()
+			headlines[c.Signature(a.test)] = headlineOf(*a.examples[i].Heading(a.examples[i].failure))
 		}
 	}
 	return signatures, headlines
 }
 
-func (e example) headline() string {
-	h := e.Heading(e.failure)
+// headlineOf has what the row of a finding has on the last screen: the harm, the line and the title.
+func headlineOf(h report.Heading) string {
 	what := string(h.Damage)
 	if place := h.Location.At.Place; place != "" {
 		what += " at " + place

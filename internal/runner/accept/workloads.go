@@ -1,12 +1,14 @@
 package accept
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/migrate"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/report"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
 )
@@ -93,7 +95,8 @@ func (a *Ledger) newWorkloadEntries(headlines map[string]string) (signatures []s
 			return k >= 0 && signature != all[i] && (k < i || !slices.Contains(fates[k].Cause.CoveringSignatures(a.test), all[i]))
 		}
 		if !slices.Contains(signatures, all[i]) && !slices.ContainsFunc(f.Cause.CoveringSignatures(a.test), isWider) {
-			signatures, headlines[all[i]] = append(signatures, all[i]), f.Summary.Headline
+			signatures = append(signatures, all[i])
+			headlines[all[i]] = headlineOf(report.Heading{Damage: f.Damage, Location: f.Location, Title: cmp.Or(f.Row, f.Title)})
 		}
 	}
 	return signatures

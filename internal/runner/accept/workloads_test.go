@@ -65,3 +65,15 @@ func TestAcceptRewritesAnOlderEntry(t *testing.T) {
 		t.Errorf("it adds %q and replaces %q", added, a.Replaced())
 	}
 }
+
+// The user knows a finding by its row on the last screen. The values of the run that --accept has met are in no report.
+func TestNewEntryHasTheRowOfItsFinding(t *testing.T) {
+	a, x := &Ledger{test: "TestStore", accepting: true}, runWith(finding.LostWrite, "Keys")
+	f := &x.Fates[0]
+	f.Damage, f.Title, f.Row = finding.LostWrite, "Keys: a write is lost: the server has it", "Keys: the server has it"
+	f.Location.At.Place, f.Summary.Headline = "main.go:133", "n1 responded to get(k8) with nothing at 6.419s"
+	a.Uncovered(x)
+	if _, headlines := a.New(); headlines[entryOfKeys] != "lost write at main.go:133: Keys: the server has it" {
+		t.Errorf("the headlines are %q", headlines)
+	}
+}
