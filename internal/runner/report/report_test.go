@@ -44,6 +44,14 @@ func TestSummaryIsOneLine(t *testing.T) {
 	}
 }
 
+// The first count of the line lacks the runs of the searches, so it must not look like a total.
+func TestSummaryCountsSeedsBesideASearch(t *testing.T) {
+	s := Summary{Runs: 2, Accounts: Accounts{{Runs: 3, Result: "1 failover in 3 runs"}}}
+	if text := s.Text(false); !strings.HasPrefix(text, "2 random seeds, 0 failed; ") {
+		t.Errorf("the summary is %q", text)
+	}
+}
+
 // A second artifact for which there is no room does not hide the first.
 func TestNoRoomForTheShrunkRun(t *testing.T) {
 	full := errors.New("no space left on device")

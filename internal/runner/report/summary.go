@@ -186,11 +186,13 @@ func (s *Summary) lineOfRuns() string {
 		}
 	}
 	text := human.Plural(s.Runs, "run")
-	if s.Pins > 0 {
+	if s.Accounts.Runs() > 0 { // the searches count their own runs
+		text = s.seedsAndPins()
+	} else if s.Pins > 0 {
 		text += fmt.Sprintf(" (%d of pinned failures)", s.Pins)
 	}
 	text += fmt.Sprintf(", %d failed; %v of virtual time, %s", s.Failed, s.Virtual.Round(time.Millisecond), human.Plural(int(s.Events), "event"))
-	if s.NearPins > 0 {
+	if s.NearPins > 0 && s.Accounts.Runs() == 0 { // else the count of the pins has them
 		text += "; the pins made " + human.Plural(s.NearPins, "more run")
 	}
 	if s.HasSites && s.Failed == 0 {
