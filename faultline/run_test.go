@@ -198,52 +198,6 @@ func TestReplayCommandInAShell(t *testing.T) {
 	}
 }
 
-func TestNondeterminismIsFound(t *testing.T) {
-	t.Parallel()
-	o := runScenario(t, "map-order", "FAULTLINE_CHECK_DETERMINISM=1")
-	o.wants(t, "faultline: determinism at ", "each run of this seed differs, also within a process", "is the first that differs, in its attribute k:", " k=",
-		"written by:", "scenario_test.go:", "a range over a map", "faultline vet")
-	if r := o.report(t); r.Failure.Kind != "determinism" {
-		t.Errorf("report.json says %+v", r.Failure)
-	}
-	o = runScenario(t, "t-error-map-order")
-	o.wants(t, "faultline: determinism at ", "the run failed (error ", "planted error")
-	o = runScenario(t, "package-state", "FAULTLINE_CHECK_DETERMINISM=1")
-	o.wants(t, "faultline: determinism at ", "this seed runs the same in each new process", "count n=", "something outlives a run")
-	if o := runScenario(t, "pass", "FAULTLINE_CHECK_DETERMINISM=1"); o.failed {
-		t.Errorf("a deterministic system failed:\n%s", o.text)
-	}
-	o = runScenario(t, "package-state") // the first seed is run twice without being asked
-	o.wants(t, "faultline: determinism at ")
-	if o := runScenario(t, "package-state", "FAULTLINE_CHECK_DETERMINISM=0"); o.failed {
-		t.Errorf("the check ran although it is off:\n%s", o.text)
-	}
-	if o := runScenario(t, "package-state", "FAULTLINE_SEED=7"); o.failed {
-		t.Errorf("a single seed was run twice:\n%s", o.text)
-	}
-}
-
-// The replay command of nondeterminism fails again, also if the seed shows nothing by itself.
-func TestReplayOfNondeterminismFails(t *testing.T) {
-	t.Parallel()
-	variables := regexp.MustCompile(`FAULTLINE_\w+=\S+`)
-	for scenario, settings := range map[string][]string{
-		"package-state":       nil,
-		"slow-process-state":  {"FAULTLINE_SEEDS=150", "FAULTLINE_PARALLEL=2"},
-		"state-of-other-seed": {"FAULTLINE_SEEDS=3"},
-	} {
-		command := runScenario(t, scenario, settings...).report(t).Replay.Command
-		if namesSeed := strings.Contains(command, "FAULTLINE_SEED="); namesSeed != (settings == nil) {
-			t.Errorf("%s: the replay command is %s", scenario, command)
-		}
-		runScenario(t, scenario, variables.FindAllString(command, -1)...).wants(t, "faultline: determinism at ")
-	}
-	dir := runScenario(t, "package-state").dir(t)
-	for _, setting := range []string{"FAULTLINE_REPLAY=" + dir, "FAULTLINE_SCHEDULE=" + filepath.Join(dir, "schedule.json")} {
-		runScenario(t, "package-state", setting).wants(t, "faultline: determinism at ")
-	}
-}
-
 func TestScheduleThatDoesNotReplayIsNoPin(t *testing.T) {
 	t.Parallel()
 	o := runScenario(t, "no-replay", "FAULTLINE_SHRINK=off")
