@@ -179,7 +179,7 @@ func TestMistypedFailoverIsRefused(t *testing.T) {
 
 func TestFailoversPass(t *testing.T) {
 	o := runScenario(t, "failover-correct")
-	o.wants(t, "failovers in 20 runs, with outages of up to 2", "the slowest takeover took 8.")
+	o.wants(t, "failovers in 20 runs, with outages of up to 2", "clients waited up to 8.")
 	if o.failed || strings.Contains(o.text, "no takeover") {
 		t.Errorf("the correct servers fail, or get a warning:\n%s", o.text)
 	}

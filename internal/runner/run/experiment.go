@@ -51,6 +51,7 @@ type Conditions struct {
 	IsCold        bool // the run begins with empty disks
 	WatchesCalls  bool // programs announce their calls
 	OnlySurveys   bool // the run has no fault, and lists the calls for other runs
+	EndsHalfway   bool // the run has no fault, so a workload leaves out the second half of its fault phase
 	SparesStopped bool // no fault starts a server that the test has stopped
 
 	// Branches says from when on the run draws from other seeds.
@@ -96,6 +97,7 @@ type Cluster struct {
 	Allowed      []fault.Allowance // empty unless there are two or more servers
 	Ready        time.Duration     // when the fault phase begins
 	Quiet        time.Duration     // when it ends
+	LeftOut      time.Duration     // how much sooner it has ended in this run, see [Conditions.EndsHalfway]
 	CanResize    bool              // the test has a quiet phase, and no script that relies on its time
 	Unrestricted bool              // faults have no budget
 	Writes       takeover.Writes   `json:",omitempty"`

@@ -53,7 +53,7 @@ type Round uint8
 
 // The rounds, in their order.
 const (
-	Opening Round = iota + 1 // Each kind of run reaches each request. This is the start of the first round.
+	Opening Round = iota + 1 // The first round starts with a few runs that differ most, such as each kind of run for each request.
 	FirstRound
 	LaterRound
 	Repetition // A search without an end has tried each of its cases.

@@ -155,9 +155,13 @@ func (s *scheduler) laterRows() (rows []row) {
 	return rows
 }
 
-// lapRows returns the rows of the turns that are divided into laps. In the early laps, only the seeds take turns with the
-// leading search. That search then completes its first round, and the other searches catch up.
+// lapRows returns the rows of the turns that are divided into laps. The leading search begins with its opening. In the early laps,
+// only the seeds take turns with it. That search then completes its first round, and the other searches catch up.
 func (s *scheduler) lapRows(table Table) (rows []row) {
+	if table.Lead != nil && !s.FixedSeeds {
+		s.plan.lead = s.strategyOf(table.Lead)
+	}
+	rows = s.leadThrough(Opening)
 	isEarly := func(turn Turn) bool { return turn.Of == Seeds || turn.Of == table.Lead }
 	for _, part := range earlyLaps {
 		for _, turn := range table.InLaps {
@@ -166,10 +170,7 @@ func (s *scheduler) lapRows(table Table) (rows []row) {
 			}
 		}
 	}
-	if table.Lead != nil && !s.FixedSeeds {
-		s.plan.lead = s.strategyOf(table.Lead)
-		rows = append(rows, s.firstRoundOf(s.plan.lead))
-	}
+	rows = append(rows, s.leadThrough(FirstRound)...)
 	for i, part := range laterLaps {
 		for _, turn := range table.InLaps {
 			if i == 0 && !isEarly(turn) {
@@ -182,13 +183,17 @@ func (s *scheduler) lapRows(table Table) (rows []row) {
 	return rows
 }
 
-// firstRoundOf returns the row that completes the first round of the leading search. An estimate of the rest needs one run.
-func (s *scheduler) firstRoundOf(lead Strategy) row {
-	r := row{strategy: lead, borrows: true, lastRound: FirstRound, least: 1}
+// leadThrough returns the row that completes a round of the leading search, if there is such a search. An estimate of the
+// rest needs one run.
+func (s *scheduler) leadThrough(round Round) []row {
+	if s.plan.lead == nil {
+		return nil
+	}
+	r := row{strategy: s.plan.lead, borrows: true, lastRound: round, least: 1}
 	if s.For > 0 {
 		r.asked, r.until = unlimited, s.For
 	}
-	return r
+	return []row{r}
 }
 
 // adoptBudget takes the budget that the system asks for, unless the user has chosen a size. Only that budget then ends

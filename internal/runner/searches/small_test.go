@@ -52,6 +52,22 @@ func TestSmallSeedsComeFirst(t *testing.T) {
 	}
 }
 
+// TestOpeningFollowsTheFirstSeed uses a budget whose first laps afford less than the opening.
+func TestOpeningFollowsTheFirstSeed(t *testing.T) {
+	var made strings.Builder
+	p := withLetters(ForRun(), &made, map[*search.Search]string{failovers.Search: "1111FFFFFFFFfff"}).
+		Plan(search.Settings{Budget: 200 * time.Second, Seed: numbered, Seeds: env.MaxSeeds, Enumerates: true})
+	for r := p.Next(); r != nil; r = p.Next() {
+		if r.Kind == search.Random {
+			made.WriteByte('.')
+		}
+		p.Learn(&search.Outcome{Work: time.Second})
+	}
+	if want := `^\.1111F*\.+F`; !regexp.MustCompile(want).MatchString(made.String()) {
+		t.Errorf("the runs are %s, want %s", &made, want)
+	}
+}
+
 func TestReplayOfASmallSeedMakesOneRun(t *testing.T) {
 	seed := func(int) artifact.Run { return artifact.Run{Seed: run.Small(1)} }
 	p, runs := ForRun().Plan(search.Settings{Seed: seed, Seeds: 1, FixedSeeds: true}), 0

@@ -20,7 +20,7 @@ type costs struct {
 // addBase counts the run without faults that begins a batch.
 func (c *costs) addBase(t *Table, work time.Duration) {
 	c.batches, c.bases, c.latestBase = c.batches+1, c.bases+work, work
-	c.add(t, Case{}, work)
+	c.add(t, Case{Run: Run{Phase: t.phase() - t.cluster.LeftOut}}, work)
 }
 
 // excess returns how many times the usual work the seed of the latest batch takes, rounded down. It is at least 1.

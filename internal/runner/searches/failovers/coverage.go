@@ -67,9 +67,10 @@ func (c *coverage) add(one Case, o *Observation, failed bool) {
 	if o == nil || !o.Fired {
 		return
 	}
-	if one.IsProbe {
+	switch {
+	case one.IsProbe:
 		c.addProbe(one, o)
-	} else {
+	case !one.IsEarly: // an early case counts once its rank is known
 		c.list([]Case{one})
 		c.tried[one.Situation] = true
 	}
@@ -127,14 +128,13 @@ func (c *coverage) account() report.Account {
 // result is like "41 of 312 failovers in 66 runs, with outages of up to 14.2s".
 func (c *coverage) result() string {
 	tried, all := c.counts(anySituation)
-	switch {
-	case all == 0 && c.failed > 0:
-		return fmt.Sprintf("the first failovers in %s, %d failed", human.Plural(c.made, "run"), c.failed)
-	case all == 0:
-		return fmt.Sprintf("no failover was tried (%s prepared the search)", human.Plural(c.made, "run"))
-	}
 	text := human.Plural(all, "failover")
-	if tried < all {
+	switch {
+	case all == 0 && c.probes == 0 && c.failed == 0:
+		return fmt.Sprintf("no failover was tried (%s prepared the search)", human.Plural(c.made, "run"))
+	case all == 0: // the probes are not over, so the size of the table is unknown
+		text = "the first failovers"
+	case tried < all:
 		text = fmt.Sprint(tried, " of ", text)
 	}
 	text += " in " + human.Plural(c.made, "run")
@@ -207,7 +207,7 @@ func (c *coverage) details() []string {
 		lines = append(lines, fmt.Sprintf("  %-7s %s", column.name+":", strings.Join(parts, ", ")))
 	}
 	if c.slowest > 0 && !c.lacksTakeover() {
-		lines = append(lines, fmt.Sprintf("  the slowest takeover took %v", c.slowest.Round(time.Millisecond)))
+		lines = append(lines, fmt.Sprintf("  clients waited up to %v for a takeover", c.slowest.Round(time.Millisecond)))
 	}
 	return lines
 }

@@ -30,6 +30,16 @@ func (t *Table) withFirstRound(cases []Case) []Case {
 	return slices.Concat(first, slices.DeleteFunc(cases, isFirst))
 }
 
+// openingCases is how many cases of the first round follow the first probe.
+const openingCases = 3
+
+// opening returns the cases of the first round that do not wait for the other probes. The first probe takes the busiest
+// server away, which is usually the leader. The other probes then only confirm that, and seldom fail.
+func (t *Table) opening() []Case {
+	cases := slices.DeleteFunc(t.oneForEachWay(t.mixedCases(), t.victims()[0]), func(c Case) bool { return isLong(c) == 1 })
+	return cases[:min(len(cases), openingCases)]
+}
+
 // isLong returns 1 for a case that takes minutes, and 0 for the others.
 func isLong(c Case) int {
 	if c.Situation.Length == ForMinutes {
@@ -44,16 +54,20 @@ func (t *Table) oneForEachWay(cases []Case, victim int) (picked []Case) {
 	isBetter := func(a, b Case) bool {
 		return cmp.Or(cmp.Compare(isLong(b), isLong(a)), cmp.Compare(a.Run.Outages[0].For, b.Run.Outages[0].For)) > 0
 	}
-	index := map[string]int{}
+	best := map[string]Case{}
 	for _, c := range cases {
 		if c.Victim != t.servers[victim] || c.Situation.Moment != AfterResponse || c.Situation.FollowUp != Heal {
 			continue
 		}
 		way := t.takedowns[indexOf(t.takedowns, c.Situation.Takedown, c.Victim)].Way
-		if i, isPicked := index[way]; !isPicked {
-			index[way], picked = len(picked), append(picked, c)
-		} else if isBetter(c, picked[i]) {
-			picked[i] = c
+		if other, hasOther := best[way]; !hasOther || isBetter(c, other) {
+			best[way] = c
+		}
+	}
+	for _, w := range ways {
+		if c, ok := best[w.name]; ok {
+			picked = append(picked, c)
+			delete(best, w.name) // a way may have several rows
 		}
 	}
 	return picked

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -61,6 +62,38 @@ func TestFirstRoundHasEachFaultOnceForEachKindOfServer(t *testing.T) {
 		slices.Sort(want)
 		if probes := len(table.Probes()); probes != 4 || !slices.Equal(got, want) {
 			t.Errorf("with %d replicas, the first round has %d probes and\n%q\nwant 4 and\n%q", replicas, probes, got, want)
+		}
+	}
+}
+
+// TestOpeningCountsForItsVictim: the opening strikes the busiest server. It is a part of the first round only if that server leads.
+func TestOpeningCountsForItsVictim(t *testing.T) {
+	for leader, want := range []string{
+		"[pause.0 cut.0 pause.0 kill.0] pause.1 pause.2 kill.0.sync",
+		"[pause.0 cut.0 pause.0 kill.0] pause.1 pause.2 cut.1 pause.1 kill.1 kill.1.sync",
+	} {
+		system := cluster(0)
+		kill := system.Allowed[0]
+		kill.Rule.Kind = fault.Kill
+		system.Allowed = append(system.Allowed, kill)
+		s := newStrategy(search.Settings{Seed: func(int) artifact.Run { return artifact.Run{} }}, 0).(*strategy)
+		runs := map[search.Round][]string{}
+		for r := s.Next(0); r.Round <= search.FirstRound; r = s.Next(0) {
+			seen := observationOf(system)
+			for _, outage := range r.Experiment.(*Run).Outages {
+				runs[r.Round] = append(runs[r.Round], strings.TrimSuffix(fmt.Sprint(outage.Takedown, ".", outage.Victim, ".", outage.Trigger), "."))
+				if outage.Victim != leader {
+					seen.Takeover /= 10
+				}
+			}
+			s.Learn(&search.Outcome{Observation: search.Observation{Value: seen}})
+		}
+		if got := fmt.Sprint(runs[search.Opening], " ", strings.Join(runs[search.FirstRound], " ")); got != want {
+			t.Errorf("if server %d leads, the first round is\n%s, want\n%s", leader, got, want)
+		}
+		const probes = 3
+		if tried, _ := s.coverage.counts(anySituation); tried != len(strings.Fields(want))-probes {
+			t.Errorf("if server %d leads, %d situations count as tried after %s", leader, tried, want)
 		}
 	}
 }

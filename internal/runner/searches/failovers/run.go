@@ -122,6 +122,7 @@ func (r *Run) Conditions() run.Conditions {
 	full.Phase = 0
 	c := run.Conditions{SparesStopped: true, FaultPhase: r.Phase, AtFullLength: &full}
 	if len(r.Outages) == 0 {
+		c.EndsHalfway = true // see [moments]
 		return c
 	}
 	first := r.Outages[0]

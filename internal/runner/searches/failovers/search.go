@@ -43,7 +43,8 @@ const (
 // strategy proposes the runs of one test, batch by batch.
 //
 // A batch has a run without faults, then its probes, and then the next cases of the table. Each batch has its own seed,
-// so other servers lead, and a setup draws other settings. The first batch has the whole first round.
+// so other servers lead, and a setup draws other settings. The first batch has the whole first round, and does not wait for
+// its last probe to begin it.
 type strategy struct {
 	seeds    func(i int) artifact.Run
 	only     *int // the number of the only batch to make; nil for all
@@ -63,7 +64,10 @@ type strategy struct {
 	round  search.Round       // of the batch's probes; the cases of the first batch have their own
 	queued map[Situation]bool // in this pass through the table
 
-	hasFollowedStall bool // see [strategy.learnProbe]
+	// These fields are for the cases that run between the probes. See [strategy.learnProbe].
+	hasOpened        bool
+	hasFollowedStall bool
+	early            []Case // of the batch, apart from those that have not fired
 }
 
 func newStrategy(settings search.Settings, first int) search.Foreseeing {
@@ -92,14 +96,23 @@ func (s *strategy) Next(time.Duration) *search.Run {
 		s.seed, s.needsBase, s.round = s.seed+1, true, max(s.round, search.LaterRound)
 	}
 	if s.needsBase {
-		return s.runOf(Run{}, s.round)
+		return s.runOf(Run{}, s.preparingRound())
 	}
 	return s.Ahead(0)
 }
 
 // queueCases follows the probes of a batch.
 func (s *strategy) queueCases() {
-	cases := s.nextCases()
+	all := s.table.Cases()
+	s.coverage.list(all)
+	for _, c := range all {
+		if slices.ContainsFunc(s.early, c.isLike) {
+			s.queued[c.Situation], s.coverage.tried[c.Situation] = true, true
+		}
+	}
+	s.early = nil
+
+	cases := s.partOf(all)
 	for _, c := range cases {
 		s.queued[c.Situation] = true
 	}
@@ -120,14 +133,13 @@ func (s *strategy) withReorderings(t *Table, cases []Case) (all []Case) {
 
 // unqueued returns those of some cases that this pass through the table has yet to queue.
 func (s *strategy) unqueued(all []Case) []Case {
-	return slices.DeleteFunc(slices.Clone(all), func(c Case) bool { return s.queued[c.Situation] })
+	return slices.DeleteFunc(slices.Clone(all), func(c Case) bool { return s.queued[c.Situation] || slices.ContainsFunc(s.early, c.isLike) })
 }
 
-// nextCases returns the part of the table that belongs to the current batch.
-func (s *strategy) nextCases() []Case {
+// partOf returns the part of the table that belongs to the current batch.
+func (s *strategy) partOf(all []Case) []Case {
 	// Each run repeats the beginning of its seed, which may write a large value. A costly seed gets the usual work, and so fewer cases.
-	all, size := s.table.Cases(), max(s.batchSize()/s.costs.excess(), 1)
-	s.coverage.list(all)
+	size := max(s.batchSize()/s.costs.excess(), 1)
 	cases := s.unqueued(all)
 	switch {
 	case len(cases) == 0:
@@ -145,10 +157,23 @@ func (s *strategy) nextCases() []Case {
 func (s *strategy) batchSize() int { return casesPerProbe * (1 + len(s.table.Probes())) }
 
 func (s *strategy) roundOf(c Case) search.Round {
-	if c.IsProbe || c.IsFirst {
+	switch {
+	case c.IsProbe:
+		return s.preparingRound()
+	case c.IsEarly && s.round == search.FirstRound:
+		return search.Opening
+	case c.IsFirst:
 		return s.round
 	}
 	return max(s.round, search.LaterRound)
+}
+
+// preparingRound returns the round of a probe, or of a run without faults.
+func (s *strategy) preparingRound() search.Round {
+	if s.round == search.FirstRound && !s.hasOpened && s.only == nil {
+		return search.Opening
+	}
+	return s.round
 }
 
 func (s *strategy) runOf(r Run, round search.Round) *search.Run {
@@ -181,6 +206,8 @@ func (s *strategy) Learn(o *search.Outcome) {
 	s.coverage.add(c, seen, o.Failed && !o.IsAccepted)
 	s.costs.add(s.table, c, o.Work)
 	switch {
+	case c.IsEarly && (seen == nil || !seen.Fired):
+		s.early = slices.DeleteFunc(s.early, c.isLike)
 	case seen == nil: // the run has hung
 	case c.IsProbe:
 		s.learnProbe(c, seen)
@@ -192,16 +219,29 @@ func (s *strategy) Learn(o *search.Outcome) {
 	}
 }
 
-// learnProbe takes a probe. A stall is a likely bug, but only an outage of minutes can show that. So that outage comes next, once.
+// learnProbe takes a probe. The opening follows the first probe of the search. A stall is a likely bug, but only an outage of
+// minutes can show that. So that outage comes next, once.
 func (s *strategy) learnProbe(probe Case, seen *Observation) {
 	s.table.LearnProbe(probe, seen)
+	if s.preparingRound() == search.Opening {
+		s.hasOpened = true
+		s.queueEarly(s.table.opening()...)
+	}
 	if !seen.IsStalled || s.hasFollowedStall {
 		return
 	}
 	if long, ok := s.table.longFormOf(probe); ok {
-		s.queue = slices.Insert(s.queue, 0, long)
-		s.queued[long.Situation], s.hasFollowedStall = true, true
+		s.hasFollowedStall = true
+		s.queueEarly(long)
 	}
+}
+
+// queueEarly puts some cases before the probes that are left.
+func (s *strategy) queueEarly(cases ...Case) {
+	for i := range cases {
+		cases[i].IsFirst, cases[i].IsEarly = true, true
+	}
+	s.queue, s.early = slices.Concat(cases, s.queue), append(s.early, cases...)
 }
 
 // learnBase takes a run without faults. If it has failed, the batch begins again with the next seed.
@@ -234,7 +274,7 @@ func (s *strategy) leave(left *search.Rounds) {
 	table := cmp.Or(s.probed, s.table) // without its probes, a table has many more lengths
 	later := s.unqueued(table.Cases())
 	for _, c := range slices.Concat(s.queue, s.withReorderings(table, later)) {
-		left.Leave(s.roundOf(c) == search.FirstRound, s.costs.of(table, c))
+		left.Leave(s.roundOf(c) <= search.FirstRound, s.costs.of(table, c))
 	}
 	for range len(later) / s.batchSize() {
 		left.Leave(false, s.costs.preparing/time.Duration(s.costs.batches))

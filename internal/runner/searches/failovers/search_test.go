@@ -50,7 +50,7 @@ func TestCostlySeedGetsFewerCases(t *testing.T) {
 		runs[r.Name.Seed]++
 		s.Learn(&search.Outcome{Observation: seen, Work: work[r.Name.Seed]})
 	}
-	if want := []int{4 + 32, 4 + 8, 4 + 32}; !slices.Equal(runs, want) {
+	if want := []int{4 + 2 + 32, 4 + 8, 4 + 32}; !slices.Equal(runs, want) { // the opening has two cases
 		t.Errorf("the seeds get %v runs, want %v", runs, want)
 	}
 }
@@ -97,10 +97,10 @@ func TestLongOutageFollowsTheFirstStall(t *testing.T) {
 		isStalled bool
 		want      []string // the takedowns after the run without faults
 	}{
-		"a stall":             {func(*run.Cluster) {}, true, []string{"pause", "long-pause", "pause", "pause", "cut"}},
-		"a takeover":          {func(*run.Cluster) {}, false, []string{"pause", "pause", "pause", "cut"}},
-		"no promise":          {func(c *run.Cluster) { c.MayStall = true }, true, []string{"pause", "pause", "pause", "cut"}},
-		"a server of its own": {func(c *run.Cluster) { c.Kinds = [][]string{{"n1"}} }, true, []string{"pause", "pause", "long-pause", "pause"}},
+		"a stall":             {func(*run.Cluster) {}, true, []string{"pause", "long-pause", "cut", "pause"}},
+		"a takeover":          {func(*run.Cluster) {}, false, []string{"pause", "cut", "pause", "pause", "pause"}},
+		"no promise":          {func(c *run.Cluster) { c.MayStall = true }, true, []string{"pause", "cut", "pause", "pause", "pause"}},
+		"a server of its own": {func(c *run.Cluster) { c.Kinds = [][]string{{"n1"}} }, true, []string{"pause", "cut", "pause", "pause", "long-pause"}},
 	} {
 		system := cluster(0)
 		long := system.Allowed[1]

@@ -56,4 +56,11 @@ type Case struct {
 	Run       Run
 	IsProbe   bool // its situation has no rank yet
 	IsFirst   bool // it belongs to the first round
+	IsEarly   bool // it runs before the last probe, so its rank may still change
+}
+
+// isLike reports whether two cases have the same victim in the same situation, whatever its rank is.
+func (c Case) isLike(other Case) bool {
+	other.Situation.Rank = c.Situation.Rank
+	return c.Victim == other.Victim && c.Situation == other.Situation
 }

@@ -2,6 +2,7 @@ package failovers
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"time"
 
@@ -41,7 +42,7 @@ func (t *Table) Probes() (cases []Case) {
 	for _, kind := range t.kinds() {
 		for _, victim := range probedOf(kind) {
 			if allowed := silentFirst(t.takedownsOf(victim)); allowed[0].isPlain() {
-				probe := t.untilQuiet(allowed[0])
+				probe := t.untilQuiet(allowed[0], AfterResponse)
 				probe.IsProbe = true
 				cases = append(cases, probe)
 			}
@@ -78,10 +79,10 @@ func probedOf(kind []int) []int {
 }
 
 // untilQuiet returns the longest case of a takedown.
-func (t *Table) untilQuiet(d Takedown) Case {
-	s := t.outage(d, WhileIdle, 0)
+func (t *Table) untilQuiet(d Takedown, moment Moment) Case {
+	s := t.outage(d, moment, 0)
 	s.For = fit(d, t.cluster.Quiet-s.At)
-	return Case{Situation: t.situation(d, WhileIdle, UntilQuiet, Heal), Victim: d.Victim, Run: t.run(s)}
+	return Case{Situation: t.situation(d, moment, UntilQuiet, Heal), Victim: d.Victim, Run: t.run(s)}
 }
 
 func (t *Table) situation(d Takedown, moment Moment, length Length, followUp FollowUp) Situation {
@@ -124,14 +125,16 @@ func silentFirst(list []Takedown) []Takedown {
 }
 
 // victims returns the positions of the servers. The server that clients miss for longest comes first, such as a leader.
+// A takeover varies by chance, so another server must be missed for over twice as long to pass the busiest server.
 func (t *Table) victims() []int {
-	order := make([]int, len(t.servers))
-	for i := range order {
-		order[i] = i
-	}
+	order := slices.Concat(t.kinds()...)
+	busiest := order[0]
 	missedFor := func(victim int) time.Duration {
-		if t.isStalled[victim] {
-			return t.phase()
+		switch {
+		case t.isStalled[victim]:
+			return math.MaxInt64
+		case victim == busiest:
+			return 2 * t.takeovers[victim]
 		}
 		return t.takeovers[victim]
 	}
@@ -190,7 +193,7 @@ func (t *Table) casesOf(d Takedown, offset int) []Case {
 			}
 		}
 	}
-	return slices.Insert(interleave(heals, others), min(2, len(heals)), t.untilQuiet(d))
+	return slices.Insert(interleave(heals, others), min(2, len(heals)), t.untilQuiet(d, WhileIdle))
 }
 
 // longCases returns the cases whose run grows to fit an outage of minutes.
@@ -218,9 +221,7 @@ func (t *Table) longFormOf(probe Case) (long Case, ok bool) {
 	if i < 0 || !t.cluster.CanResize || t.cluster.MayStall || isAlone {
 		return Case{}, false
 	}
-	long = t.longCases(t.takedowns[i], 0)[0]
-	long.IsFirst = true
-	return long, true
+	return t.longCases(t.takedowns[i], 0)[0], true
 }
 
 // Reorderings returns the cases that are worth repeating with other orders of goroutines. A server that resumes after

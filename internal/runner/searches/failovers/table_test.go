@@ -39,7 +39,7 @@ func probedTable(system run.Cluster, takeovers ...time.Duration) *Table {
 
 func TestLengthsFollowTheTakeover(t *testing.T) {
 	for _, takeover := range []time.Duration{40 * ms, 4 * time.Second} {
-		cases := probedTable(cluster(0), 20*ms, takeover, 20*ms).Cases()
+		cases := probedTable(cluster(0), 10*ms, takeover, 20*ms).Cases()
 		if first := cases[0].Victim; first != "n2" {
 			t.Errorf("the first victim is %s, want n2, which clients miss for longest", first)
 		}
@@ -49,6 +49,16 @@ func TestLengthsFollowTheTakeover(t *testing.T) {
 			if c.Victim == "n2" && !isRight {
 				t.Errorf("%+v lasts %v after a takeover of %v", c.Situation, lasts, takeover)
 			}
+		}
+	}
+}
+
+func TestBusiestServerLeadsAmongSimilarTakeovers(t *testing.T) {
+	system := cluster(0)
+	system.Kinds = [][]string{{"n3", "n1", "n2"}}
+	for other, want := range map[time.Duration]string{150 * ms: "n3", 250 * ms: "n1"} {
+		if first := probedTable(system, 100*ms, other, 100*ms).Cases()[0].Victim; first != want {
+			t.Errorf("clients miss n3 for 100ms and n1 for %v; the first victim is %s, want %s", other, first, want)
 		}
 	}
 }

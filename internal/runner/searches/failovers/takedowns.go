@@ -12,21 +12,24 @@ import (
 
 // ways has a row for each way to take a server away. A row applies only if the test has a rule for its kind of fault.
 // The names are a part of the names of runs, so they never change.
+//
+// The first round has the order of the rows. It begins with the ways that differ most, and their variants come later.
 var ways = []way{
 	{name: "cut", kind: fault.Isolate},
 	{name: "cut", kind: fault.Partition},
+	{name: "outage", kind: fault.Outage, isOperation: true, hits: allServers},
+	{name: "pause", kind: fault.Pause, eachProfile: true},
+	{name: "kill", kind: fault.Kill},
+
 	{name: "one-way", kind: fault.OneWay},
 	{name: "deaf", kind: fault.Clog, isOnlyLong: true},
 	{name: "bridge", kind: fault.Bridge},
-	{name: "kill", kind: fault.Kill},
 	{name: "power-loss", kind: fault.PowerLoss},
-	{name: "pause", kind: fault.Pause, eachProfile: true},
 	{name: "cut-clock-back", kind: fault.ClockStep, isBackward: true, during: "cut"}, // a lease then seems to last
 	{name: "disk-hang", kind: fault.StallDisk, isOnlyLong: true},
 	{name: "kill-several", kind: fault.Kill, isOnlyLong: true, hits: severalServers},
 
 	{name: "kill-all", kind: fault.Kill, isOperation: true, hits: allServers},
-	{name: "outage", kind: fault.Outage, isOperation: true, hits: allServers},
 	{name: "upgrade", kind: fault.Upgrade, isOperation: true, hits: eachServerInTurn, eachProfile: true},
 	{name: "new-address", kind: fault.NewAddress, isOperation: true},
 	{name: "wipe", kind: fault.WipeDisk, isOperation: true},

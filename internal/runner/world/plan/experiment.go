@@ -64,6 +64,10 @@ func (p *Plan) EndWithVerdict() {
 		takeover := p.End - p.Quiet
 		p.Quiet = min(p.Quiet, max(end, p.Ready)+takeover)
 	}
+	if p.Conditions.EndsHalfway {
+		p.leftOut = (p.Quiet - p.Ready) / 2
+		p.Quiet -= p.leftOut
+	}
 	p.End = p.Quiet + time.Millisecond
 }
 
@@ -71,7 +75,8 @@ func (p *Plan) EndWithVerdict() {
 func (p *Plan) cluster() run.Cluster {
 	c := run.Cluster{
 		Ready:        p.Ready,
-		Quiet:        cmp.Or(p.Quiet, p.End),
+		Quiet:        cmp.Or(p.Quiet, p.End) + p.leftOut,
+		LeftOut:      p.leftOut,
 		CanResize:    p.Quiet > 0 && len(p.script) == 0,
 		Unrestricted: p.Unrestricted,
 		Writes:       p.Writes,

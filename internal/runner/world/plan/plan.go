@@ -95,6 +95,7 @@ type Plan struct {
 	intensities []fault.Intensity
 	survey      *fault.Survey // nil unless the experiment has made one
 	shift       time.Duration // how much later start-up has ended than the options or the schedule assume
+	leftOut     time.Duration // is [run.Cluster.LeftOut]
 }
 
 // New returns a plan without rules and without a script. A replayed schedule overrides the phases.
