@@ -134,17 +134,23 @@ func (l *lock) reclaim(id string) operation {
 	if l.keeps(l.holder) {
 		return l.releaseForNobody(id)
 	}
-	op := l.acquire(id)
-	for _, owner := range l.possibleHolders() {
-		next := op
-		op = l.release(owner)
+	return l.acquireAfter(l.possibleHolders(), id, 0)
+}
+
+// acquireAfter releases the lock for some owners, and then acquires it. Each try of the acquire has an owner of its own.
+func (l *lock) acquireAfter(owners []string, id string, try int) (op operation) {
+	if len(owners) == 0 {
+		op = l.acquire(fmt.Sprint(id, "-", try))
+	} else {
+		op = l.release(owners[len(owners)-1])
 		op.then = func(*history.Operation) *operation {
 			if l.cluster.now() >= l.cluster.quiet() {
 				return nil
 			}
-			return &next
+			return new(l.acquireAfter(owners[:len(owners)-1], id, try))
 		}
 	}
+	op.afterRefusal = func() operation { return l.acquireAfter(owners, id, try+1) }
 	return op
 }
 
