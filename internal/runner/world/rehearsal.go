@@ -109,7 +109,7 @@ func (r *Rehearsal) end(f *kernel.Failure) {
 // that bug by themselves, with a story.
 func (e *execution) failForRehearsal() {
 	if f := e.rehearsal.failure; f != nil && e.Sim.Failure() == nil {
-		message := "this run passes, but the check has failed in the first run, which has no faults\n" + strings.TrimSpace(f.Message+"\n"+f.Stack)
+		message := "this run passes, but the check has failed in the first run, which has no faults: " + strings.TrimSpace(f.Message+"\n"+f.Stack)
 		e.Sim.Fail(kernel.Failure{Kind: failure.KindFinal, Check: f.Check, Message: message})
 		e.standsInFor = f
 	}
