@@ -150,7 +150,10 @@ func (l *lock) acquireAfter(owners []string, id string, try int) (op operation) 
 			return new(l.acquireAfter(owners[:len(owners)-1], id, try))
 		}
 	}
-	op.afterRefusal = func() operation { return l.acquireAfter(owners, id, try+1) }
+	const mostRetries = 5 // they take a second; a longer probe would put off the verdict on a lock that is stuck
+	if try < mostRetries {
+		op.afterRefusal = func() operation { return l.acquireAfter(owners, id, try+1) }
+	}
 	return op
 }
 
