@@ -161,6 +161,13 @@ func (c *cluster) violationOf(found verdict) run.Violation {
 		d.addSamples(&v)
 		return v
 	}
+	for _, pool := range c.pools[1:] {
+		var names []string
+		for _, server := range pool {
+			names = append(names, server.Name())
+		}
+		v.Backends = append(v.Backends, names)
+	}
 	if found.check == checkErrors { // no value is involved
 		v.Witness = d.call(d.blamed[0])
 	} else if t, ok := d.findTear(found); ok {

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/workload"
@@ -82,5 +83,47 @@ func TestLoserOfConcurrentWritesIsNotConfirmedTooEarly(t *testing.T) {
 		keys.CompareAndSwap = nil
 		workload.Add(w, workload.Options{Without: workload.Progress, Takeover: time.Second, LargestValue: 100}, keys)
 		w.Faults(nil)
+	})
+}
+
+// gateway has no disk. It sends each put to all backends, and confirms it once they have had the time to store it.
+// Its bug is that it forgets all keys when a backend has restarted.
+type gateway struct{ *front }
+
+func (gateway) Start() {}
+
+func (g gateway) Receive(from string, msg any) {
+	c := msg.(command)
+	if g.node.Sim().Node("n2").Boot() > 1 {
+		clear(g.agreed.values)
+	}
+	if c.Do != "put" {
+		g.front.Receive(from, msg)
+		return
+	}
+	for _, name := range []string{"n1", "n2", "n3"} {
+		g.node.Send(name, c)
+	}
+	g.node.AfterFunc(50*time.Millisecond, func() { g.front.Receive(from, msg) })
+}
+
+// backend writes each value to a file of its own.
+type backend struct{ *front }
+
+func (b backend) Receive(_ string, msg any) {
+	value := msg.(command).Value
+	_ = b.node.Disk().WriteFile(value, []byte(value), 0o600)
+}
+
+func TestCopiesAreCountedWhereTheValuesAreKept(t *testing.T) {
+	wantStory(t, `gateway confirmed put\(.*\), when it was \w+ \w+ 3 of 3 disks`, func(w *faultline.World) {
+		s := &store{world: w, agreed: newState(), replies: map[string]reply{}}
+		called := []*faultline.Node{w.Server("gateway", func(n *faultline.Node) kernel.Handler { return gateway{&front{s, n, (*front).apply}} })}
+		w.Servers(3, func(n *faultline.Node) kernel.Handler { return backend{&front{node: n}} })
+		keys := s.keysWithoutDeletes()
+		keys.CompareAndSwap = nil
+		workload.Add(w, workload.Options{Servers: called, Without: workload.Progress, Takeover: time.Second, LargestValue: 40}, keys)
+		w.Faults(nil)
+		w.Script(fault.Fault{Kind: fault.Kill, At: 5 * time.Second, For: time.Millisecond, Target: fault.Target{Nodes: []string{"n2"}}})
 	})
 }

@@ -10,11 +10,14 @@ import (
 
 // disks is what a [Follower] knows of the disks.
 type disks struct {
-	callers     map[*kernel.Node]*kernel.Code // of each node's latest call to a file
-	begun       map[operation]*kernel.Code    // of the operations that take time
-	loadings    map[*kernel.Node]*loading     // of each node's latest start
-	showsValues bool                          // some value has shown on a disk
+	callers  map[*kernel.Node]*kernel.Code // of each node's latest call to a file
+	begun    map[operation]*kernel.Code    // of the operations that take time
+	loadings map[*kernel.Node]*loading     // of each node's latest start
+	isKeeper map[string]bool               // some value has shown on the disk of that node
 }
+
+// showsValues reports whether some value has shown on a disk.
+func (d *disks) showsValues() bool { return len(d.isKeeper) > 0 }
 
 // operation identifies a change of a disk from its start to its end.
 type operation struct {
@@ -84,7 +87,7 @@ func (v *value) copiesAt(node string) *copies {
 
 func (f *Follower) watchDisks() {
 	f.disks.callers, f.disks.begun = map[*kernel.Node]*kernel.Code{}, map[operation]*kernel.Code{}
-	f.disks.loadings = map[*kernel.Node]*loading{}
+	f.disks.loadings, f.disks.isKeeper = map[*kernel.Node]*loading{}, map[string]bool{}
 	f.machines.Sim.OnCall(func(site kernel.Site) {
 		if site.Call != nil && site.Call.Peer == nil {
 			f.disks.callers[site.Node] = site.Call.Code
@@ -128,7 +131,9 @@ func (f *Follower) noteOperation(n *kernel.Node, op simdisk.Op, when simdisk.Whe
 }
 
 func (f *Follower) beginOperation(key operation, data []byte) {
-	f.disks.showsValues = f.disks.showsValues || f.hasControl(data)
+	if name := key.node.Name(); !f.disks.isKeeper[name] && f.hasControl(data) {
+		f.disks.isKeeper[name] = true
+	}
 	f.noteNeighborsWrite(key.node.Name(), data)
 	code := f.disks.callers[key.node]
 	f.active(func(v *value) {
@@ -176,7 +181,7 @@ func (f *Follower) searchCache(v *value, n *kernel.Node, gone artifact.SightingK
 	switch {
 	case c.cached.Path == "" && spot.Path != "":
 		f.note(v, sighting{kind: artifact.ValueWritten, node: n.Name(), file: spot.Path, code: code})
-		f.disks.showsValues, c.isOnItsWay = true, false
+		f.disks.isKeeper[n.Name()], c.isOnItsWay = true, false
 	case c.cached.Path != "" && spot.Path == "":
 		f.note(v, sighting{kind: gone, node: n.Name(), file: c.cached.Path, code: code})
 		c.isExpected = false

@@ -50,7 +50,7 @@ func mirrored(v run.Violation) (_ run.Violation, ok bool) {
 }
 
 func (f *Follower) judge(v run.Violation, left *run.Evidence) run.Fate {
-	q := inquiry{Follower: f, Fate: run.Fate{Violation: v}}
+	q := inquiry{Follower: f, Fate: run.Fate{Violation: f.withKeepers(v)}}
 	q.Cause = finding.WorkloadCause{Workload: v.Workload, Damage: v.Damage, Fate: finding.Unobserved}
 	q.Summary = artifact.Fate{Workload: v.Workload, Harm: v.Harm, Headline: v.Harm, Message: v.Message}
 	switch {
@@ -238,7 +238,10 @@ func (q *inquiry) judgeShown(v *value) bool {
 	if q.valueOf(q.Missed) == nil {
 		q.tellWrite(q.Shown, v)
 	}
-	if gone, back, ok := v.comeback(since, q.wrong.moment); ok && q.Missed != nil && !q.wasNeverSafe() {
+	if q.wasNeverSafe() {
+		return false
+	}
+	if gone, back, ok := v.comeback(since, q.wrong.moment); ok && q.Missed != nil {
 		q.Cause.Fate = finding.Returned
 		q.tell(gone.moment, gone.code, "%s left the disk of %s", v.text, gone.node)
 		q.tell(back.moment, back.code, "%s received %s from %s, and stored it again", back.node, v.text, back.from)

@@ -7,7 +7,10 @@ import (
 	"github.com/hmdsefi/faultline/history"
 	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/kernel"
 )
+
+var plainDisks = disks{isKeeper: map[string]bool{"n1": true}}
 
 func TestMajorityIsOfMembers(t *testing.T) {
 	for _, c := range []struct {
@@ -24,7 +27,7 @@ func TestMajorityIsOfMembers(t *testing.T) {
 		for _, node := range c.holders {
 			v.sightings = append(v.sightings, sighting{kind: artifact.ValueSynced, node: node})
 		}
-		q := inquiry{Follower: &Follower{disks: disks{showsValues: true}}}
+		q := inquiry{Follower: &Follower{disks: plainDisks}}
 		q.Servers, q.Members = []string{"n1", "n2", "n3", "s1", "s2"}, c.members
 		q.confirmed.from, q.confirmed.order = "n1", 1
 		if got := q.earlyConfirmation(&v); got != c.want {
@@ -58,7 +61,7 @@ func TestWinnerStandsInForAConcurrentWrite(t *testing.T) {
 	} {
 		own := &value{text: "own", sightings: c.own}
 		values := []*value{own, {text: "rival", sightings: c.rival}, {text: "seen", sightings: c.seen}}
-		q := inquiry{Follower: &Follower{disks: disks{showsValues: true}, values: values}}
+		q := inquiry{Follower: &Follower{disks: plainDisks, values: values}}
 		q.Servers, q.Members = []string{"n1", "n2", "n3"}, 3
 		q.Missed, q.Shown, q.Rivals = &run.Call{Value: "own"}, &run.Call{Value: c.shows}, []run.Call{{Value: "rival"}}
 		q.confirmed.from, q.confirmed.order = "n1", confirmedAt
@@ -95,11 +98,31 @@ func TestFailedCallGetsNoResponseOfAnotherCall(t *testing.T) {
 func TestEarlyConfirmationExplainsAnOldValue(t *testing.T) {
 	for holder, want := range map[string]bool{"n1": true, "n2": false} {
 		missed := &value{text: "new", sightings: []sighting{{kind: artifact.ValueWritten, node: holder}, {kind: artifact.ValueSynced, node: holder}}}
-		q := inquiry{Follower: &Follower{disks: disks{showsValues: true}, values: []*value{missed}}}
+		q := inquiry{Follower: &Follower{disks: plainDisks, values: []*value{missed}}}
 		q.Servers, q.Members, q.Missed = []string{"n1", "n2", "n3"}, 3, &run.Call{Value: "new"}
 		q.confirmed.from, q.confirmed.order, q.wrong.from, q.wrong.order = holder, 1, "n2", 2
 		if got := q.wasNeverSafe(); got != want {
 			t.Errorf("only %s has had the write, and n2 responds: got %t", holder, got)
+		}
+	}
+}
+
+// A server passes an old value on for a second time. That explains a lost write only if the write was safe.
+func TestRepeatedValueDoesNotHideAnEarlyConfirmation(t *testing.T) {
+	code := &kernel.Code{Stack: []kernel.Frame{{File: "store.go", Line: 1}}, IsUsers: true}
+	passedOn := func(order int) sighting {
+		return sighting{moment: moment{order: order}, kind: artifact.ValueReceived, node: "n2", from: "n1", code: code}
+	}
+	onDisk := func(node string) sighting { return sighting{kind: artifact.ValueSynced, node: node} }
+	for isSafe, stored := range map[bool][]sighting{true: {onDisk("n1"), onDisk("n3")}, false: nil} {
+		old := &value{text: "old", sightings: []sighting{passedOn(1), passedOn(3)}}
+		q := inquiry{Follower: &Follower{disks: plainDisks, values: []*value{old, {text: "new", sightings: stored}}}}
+		q.Servers, q.Members = []string{"n1", "n2", "n3"}, 3
+		q.Missed = &run.Call{Operation: new(history.Operation), Value: "new"}
+		q.Shown = &run.Call{Operation: new(history.Operation), Value: "old", Node: "n1"}
+		q.confirmed.from, q.confirmed.order, q.wrong.from, q.wrong.order = "n1", 2, "n2", 4
+		if got := q.judgeShown(old); got != isSafe {
+			t.Errorf("the write was safe: %t; the repeated value is to blame: %t", isSafe, got)
 		}
 	}
 }

@@ -76,11 +76,11 @@ func (f *Follower) disksHideValues() bool {
 }
 
 // seesDisks reports whether a value that does not show on a disk is not there.
-func (f *Follower) seesDisks() bool { return f.disks.showsValues && !f.disksHideValues() }
+func (f *Follower) seesDisks() bool { return f.disks.showsValues() && !f.disksHideValues() }
 
 // seesDisksAtConfirmation is seesDisks for the moment at which a value is confirmed. No encoding hides a write that is never made.
 func (f *Follower) seesDisksAtConfirmation(v *value) bool {
-	return f.seesDisks() || f.disks.showsValues && !v.mayBeWritten
+	return f.seesDisks() || f.disks.showsValues() && !v.mayBeWritten
 }
 
 // seesWire reports whether a value that does not show in the messages to a server has not reached it.

@@ -21,7 +21,7 @@ func TestNeighborsShowWhatIsHidden(t *testing.T) {
 		{"nothing is stored", plain, "", true, true},
 	} {
 		f := &Follower{machines: &machines.Set{Sim: kernel.New(kernel.Config{})}}
-		f.wire.showsValues, f.disks.showsValues = true, true
+		f.wire.showsValues, f.disks = true, plainDisks
 		f.addNeighbors(&run.Violation{Neighbors: []run.Call{{Operation: new(history.Operation), Node: "n1", Value: "k1-c2-3z"}}}, 0)
 		f.noteNeighborsArrival("n2", func(v *value) bool { return v.isIn([]byte(c.message)) })
 		if c.stored != "" {

@@ -166,7 +166,7 @@ func (q *inquiry) noteBlindSpots() {
 	} else if q.wire.hidesValues {
 		note("only some values show in the messages between the servers; compression or another encoding hides the others")
 	}
-	if !q.disks.showsValues {
+	if !q.disks.showsValues() {
 		note("no value shows on the disks; the servers store none, or encryption, compression or another encoding hides it")
 	} else if q.disksHideValues() {
 		note("only some values show on the disks; the servers do not store the others, or compression or another encoding hides them")

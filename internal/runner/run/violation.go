@@ -14,8 +14,9 @@ type Violation struct {
 	Check, Message string // as in a failure
 	Harm           string // such as "a read is stale"
 	Damage         finding.Damage
-	Servers        []string
-	Members        int // the fewest of the servers that can have been members at one time
+	Servers        []string   // that clients call
+	Members        int        // the fewest of the servers that can have been members at one time
+	Backends       [][]string // the other servers, divided by their jobs
 
 	// Each of these calls may be nil.
 	Witness *Call // has got the wrong response
