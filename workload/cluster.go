@@ -210,7 +210,7 @@ func (c *cluster) setDefaults() {
 	}
 	c.parts.Plan.SetDefaultRules(rules)
 	c.parts.Plan.Kinds = func() [][]*kernel.Node { return c.pools }
-	c.parts.Plan.ShardTakeover = c.lessons.topology.shardTakeover
+	c.parts.Plan.ShardTakeover, c.parts.Plan.FirstWrite = c.lessons.topology.shardTakeover, c.lessons.start
 	if c.parts.Plan.IsDefault {
 		c.parts.Plan.SetOwnLengths(c.times.faultPhase, c.times.takeover)
 	}

@@ -51,7 +51,7 @@ type Conditions struct {
 	IsCold        bool // the run begins with empty disks
 	WatchesCalls  bool // programs announce their calls
 	OnlySurveys   bool // the run has no fault, and lists the calls for other runs
-	EndsHalfway   bool // the run has no fault, so a workload leaves out the second half of its fault phase
+	EndsHalfway   bool // the run has no fault, so a workload ends halfway between its first write and the quiet phase
 	SparesStopped bool // no fault starts a server that the test has stopped
 
 	// Branches says from when on the run draws from other seeds.

@@ -63,11 +63,11 @@ func (r *Run) Observe(x *run.Result) any {
 	return o
 }
 
-// A system works for the fault phase divided by warmUpDivisor before its first fault, so that it has some state to lose.
+// A system works for its time with faults divided by warmUpDivisor before its first fault, so that it has some state to lose.
 const warmUpDivisor = 16
 
-// moments picks the first successful operation of each function, once the system has worked for a while. It leaves half
-// of the fault phase to the faults.
+// moments picks the first successful operation of each function, once the system has worked for a while. Of the time from the
+// first success to the quiet phase, it leaves half to the faults.
 func moments(h *history.History, cluster run.Cluster) (picked []OperationTime) {
 	if cluster.HasListedOperations {
 		return listedMoments(h, cluster)
@@ -75,14 +75,16 @@ func moments(h *history.History, cluster run.Cluster) (picked []OperationTime) {
 	var successes []*history.Operation
 	for op := range h.All() {
 		isWatched := op.Status == history.OK && cluster.Writes.Group(op) != ""
-		if isWatched && op.Invoke.Time > cluster.Ready && op.Return.Time < (cluster.Ready+cluster.Quiet)/2 {
+		if isWatched && op.Invoke.Time > cluster.Ready && op.Return.Time < cluster.Quiet {
 			successes = append(successes, op)
 		}
 	}
 	if len(successes) == 0 {
 		return nil
 	}
-	earliest := min(successes[0].Return.Time+(cluster.Quiet-cluster.Ready)/warmUpDivisor, successes[len(successes)-1].Invoke.Time)
+	began := successes[0].Return.Time
+	successes = slices.DeleteFunc(successes, func(op *history.Operation) bool { return op.Return.Time > (began+cluster.Quiet)/2 })
+	earliest := min(began+(cluster.Quiet-began)/warmUpDivisor, successes[len(successes)-1].Invoke.Time)
 	var functions []string
 	for _, op := range successes {
 		if name := cluster.Writes.Group(op); op.Invoke.Time >= earliest && !slices.Contains(functions, name) {

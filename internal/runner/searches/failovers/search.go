@@ -244,10 +244,11 @@ func (s *strategy) queueEarly(cases ...Case) {
 	s.queue, s.early = slices.Concat(cases, s.queue), append(s.early, cases...)
 }
 
-// learnBase takes a run without faults. If it has failed, the batch begins again with the next seed.
+// learnBase takes a run without faults. If it has failed, the batch begins again with the next seed. So it does if a workload has
+// had no confirmed write, because the faults would then come before any server leads.
 func (s *strategy) learnBase(seen *Observation, o *search.Outcome) {
 	s.coverage.addBase(seen, o.Failed && !o.IsAccepted)
-	if o.Failed || seen == nil || len(seen.Takedowns) == 0 {
+	if o.Failed || seen == nil || len(seen.Takedowns) == 0 || len(seen.Cluster.Writes) > 0 && len(seen.Moments) == 0 {
 		s.seed, s.useless = s.seed+1, s.useless+1
 		return
 	}

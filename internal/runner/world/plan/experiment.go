@@ -65,7 +65,7 @@ func (p *Plan) EndWithVerdict() {
 		p.Quiet = min(p.Quiet, max(end, p.Ready)+takeover)
 	}
 	if p.Conditions.EndsHalfway {
-		p.leftOut = (p.Quiet - p.Ready) / 2
+		p.leftOut = max(p.Quiet-p.Ready-p.FirstWrite, 0) / 2
 		p.Quiet -= p.leftOut
 	}
 	p.End = p.Quiet + time.Millisecond
