@@ -111,6 +111,8 @@ type Cluster struct {
 	MayStall bool `json:",omitempty"`
 	// ShardTakeover is how long the slowest shard needs to replace a server. It is 0 unless shards fail over separately.
 	ShardTakeover time.Duration `json:",omitempty"`
+	// ClientPause is the mean time between two operations of a client at full speed. It is 0 if that is not known.
+	ClientPause time.Duration `json:",omitempty"`
 }
 
 // HasSites reports whether the system has ordinary programs, and rules for faults at their calls.

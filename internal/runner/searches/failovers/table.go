@@ -125,7 +125,8 @@ func silentFirst(list []Takedown) []Takedown {
 }
 
 // victims returns the positions of the servers. The server that clients miss for longest comes first, such as a leader.
-// A takeover varies by chance, so another server must be missed for over twice as long to pass the busiest server.
+// A takeover varies by chance, and with the pauses of the clients. So another server must be missed for over twice as long as both
+// together to pass the busiest server.
 func (t *Table) victims() []int {
 	order := slices.Concat(t.kinds()...)
 	busiest := order[0]
@@ -134,7 +135,7 @@ func (t *Table) victims() []int {
 		case t.isStalled[victim]:
 			return math.MaxInt64
 		case victim == busiest:
-			return 2 * t.takeovers[victim]
+			return 2 * (t.takeovers[victim] + t.cluster.ClientPause)
 		}
 		return t.takeovers[victim]
 	}

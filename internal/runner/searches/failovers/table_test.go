@@ -55,8 +55,8 @@ func TestLengthsFollowTheTakeover(t *testing.T) {
 
 func TestBusiestServerLeadsAmongSimilarTakeovers(t *testing.T) {
 	system := cluster(0)
-	system.Kinds = [][]string{{"n3", "n1", "n2"}}
-	for other, want := range map[time.Duration]string{150 * ms: "n3", 250 * ms: "n1"} {
+	system.Kinds, system.ClientPause = [][]string{{"n3", "n1", "n2"}}, 50*ms
+	for other, want := range map[time.Duration]string{250 * ms: "n3", 350 * ms: "n1"} {
 		if first := probedTable(system, 100*ms, other, 100*ms).Cases()[0].Victim; first != want {
 			t.Errorf("clients miss n3 for 100ms and n1 for %v; the first victim is %s, want %s", other, first, want)
 		}

@@ -65,7 +65,7 @@ func (p *Plan) EndWithVerdict() {
 		p.Quiet = min(p.Quiet, max(end, p.Ready)+takeover)
 	}
 	if p.Conditions.EndsHalfway {
-		p.leftOut = max(p.Quiet-p.Ready-p.FirstWrite, 0) / 2
+		p.leftOut = (p.Quiet - p.Ready - p.FirstWrite) / 2
 		p.Quiet -= p.leftOut
 	}
 	p.End = p.Quiet + time.Millisecond
@@ -85,6 +85,7 @@ func (p *Plan) cluster() run.Cluster {
 
 		HasListedOperations: p.HasListedOperations,
 		ShardTakeover:       p.ShardTakeover,
+		ClientPause:         p.ClientPause,
 	}
 	switch {
 	case c.Quiet-c.Ready < time.Millisecond: // the shortest outage

@@ -72,8 +72,10 @@ type Plan struct {
 	Several fault.Pick
 	// ShardTakeover is [run.Cluster.ShardTakeover].
 	ShardTakeover time.Duration
-	// FirstWrite is how long after the start-up phase the clients expect their first confirmed write.
+	// FirstWrite is the part of a workload's own fault phase in which its clients wait for their first confirmed write.
 	FirstWrite time.Duration
+	// ClientPause is [run.Cluster.ClientPause].
+	ClientPause time.Duration
 	// Extend returns further rules, once the setup has chosen its rules and its script. It may be nil.
 	Extend func() fault.Rules
 	// HasOwnLengths says that [Plan.SetOwnLengths] was called.
