@@ -363,7 +363,7 @@ func (w failedWrite) Error() string { return w.last.String() }
 func (a *audit) unwritable(err error) verdict {
 	found := a.late(checkResponds, "no server confirms a write", err)
 	if w, ok := errors.AsType[failedWrite](err); ok && w.last.Function == acquireFunction.name {
-		return found.withHarm("no server grants the lock")
+		return found.withHarm(noGrant)
 	}
 	return found
 }

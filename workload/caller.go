@@ -78,12 +78,8 @@ func (c *caller) call(round int, op operation, node string) result {
 		}
 		next.isRight = op.isRight
 		op = *next
-		c.retry(func() bool { // the first run and a probe must get to the end, also at a rate limit
+		c.retry(func() bool { // the first run must get to the end, also at a rate limit
 			r = c.callOnce(round, op, node)
-			if r.Status == history.Fail && op.afterRefusal != nil && c.now() < c.quiet() {
-				c.simulator(func() { op = op.afterRefusal() })
-				return false
-			}
 			return r.err == nil || op.isRight == nil
 		})
 	}

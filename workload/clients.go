@@ -153,6 +153,9 @@ func (c *cluster) addRole(name string, does role) {
 				}
 				askedAt = now
 			}
+			if c.progress.isProbingLock() {
+				owed = 0
+			}
 			count, goesOn = min(owed, most), c.now() < c.quiet()
 			owed -= count
 		})

@@ -90,6 +90,7 @@ type cluster struct {
 
 	objects []object
 	outline string        // says which functions and requests the objects have
+	lock    *lock         // one of the objects; may be nil
 	lease   time.Duration // of the lock
 	admins  []Admin
 	clients int // how many have been added

@@ -367,6 +367,9 @@ func (d *dossier) failedCalls() (ops []*history.Operation) {
 	if len(d.blamed) > 0 {
 		return d.blamed
 	}
+	if l, isLock := d.object.(*lock); isLock && len(l.failedReleases()) > 0 { // they explain why no acquire succeeds
+		return l.failedReleases()
+	}
 	for _, node := range d.names {
 		for _, r := range slices.Backward(d.cluster.records) {
 			if r.Done() && inputOf(r.Operation).Node == node {
@@ -385,6 +388,9 @@ func (d *dossier) lastSuccess(failed []run.Call) (write *history.Operation) {
 		if d.showsProgress(r.Operation) && (write == nil || byReturn(r.Operation, write) > 0) {
 			write = r.Operation
 		}
+	}
+	if l, isLock := d.object.(*lock); isLock {
+		write = l.lastChange()
 	}
 	if write == nil || slices.ContainsFunc(failed, func(c run.Call) bool { return c.Invoke.Event < write.Return.Event }) {
 		return nil

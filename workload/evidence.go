@@ -57,8 +57,7 @@ func blamedBy(err error) (ops []*history.Operation) {
 func (a *audit) violations(f *kernel.Failure) []run.Violation {
 	switch {
 	case f.Check == checkProgress && a.progress != nil:
-		stall := verdict{check: checkProgress, harm: a.progress.harm(), err: a.progress.failure}
-		return []run.Violation{a.violationOf(stall)}
+		return []run.Violation{a.violationOf(a.progress.failure)}
 	case f.Check == checkErrors:
 		return []run.Violation{a.violationOf(a.unexpected)}
 	case f.Check == kernel.KindPanic && a.isOnServer(f):

@@ -78,7 +78,9 @@ func (b *batcher) flush() {
 func TestLoserOfConcurrentWritesIsNotConfirmedTooEarly(t *testing.T) {
 	wantStory(t, `confirmed put\(.*\), when it or the concurrent write \S+ was written to 1 of 1 disk`, func(w *faultline.World) {
 		s := &store{world: w, agreed: newState(), replies: map[string]reply{}}
-		w.Servers(1, func(n *faultline.Node) kernel.Handler { return &batcher{front: &front{s, n, (*front).apply}} })
+		w.Servers(1, func(n *faultline.Node) kernel.Handler {
+			return &batcher{front: &front{store: s, node: n, serve: (*front).apply}}
+		})
 		keys := s.keysWithoutDeletes()
 		keys.CompareAndSwap = nil
 		workload.Add(w, workload.Options{Without: workload.Progress, Takeover: time.Second, LargestValue: 100}, keys)

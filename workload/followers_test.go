@@ -16,7 +16,7 @@ func callsOfStayingClients(t *testing.T, servers int, serve func(*front, command
 	t.Helper()
 	out, err := faultline.Once(faultline.Options{Duration: 5 * time.Second, QuietFor: time.Second}, 1, func(w *faultline.World) {
 		s := &store{world: w, agreed: newState(), replies: map[string]reply{}}
-		w.Servers(servers, func(n *faultline.Node) kernel.Handler { return &front{s, n, serve} })
+		w.Servers(servers, func(n *faultline.Node) kernel.Handler { return &front{store: s, node: n, serve: serve} })
 		w.Faults(nil)
 		workload.Add(w, withoutFailover, s.keysWithoutDeletes())
 	})

@@ -12,6 +12,7 @@ type lessons struct {
 	latency  time.Duration // of a write, on average
 	slowest  time.Duration // of all kinds of call, once the cluster has settled
 	takeover time.Duration // the longest one, while one server is paused
+	lockWait time.Duration // how long an acquire may wait at a server; 0 if it does not wait, or ends with its call
 
 	readers   map[readerName]*layout.Reader
 	conflicts map[functionSays]bool // see [Call.hasSeenConflict]

@@ -20,9 +20,9 @@ import (
 //
 // No two owners may hold it at once, so the level [Eventual] does not apply. At the level [StaleReads], Holder may be stale.
 type Lock struct {
-	// Acquire tries once to take the lock. If the lock is held, it returns an error that [Refused] has marked. A server must not
-	// wait for the lock beyond the call's timeout, because only a confirmed Acquire shows progress. token is the fencing
-	// token, which must grow from one owner to the next. It is 0 if the lock has no tokens. Required.
+	// Acquire tries once to take the lock. If the lock is held, it returns an error that [Refused] has marked. The server may first
+	// wait for the lock, until the call ends or for up to 90 seconds. token is the fencing token, which must grow from one owner
+	// to the next. It is 0 if the lock has no tokens. Required.
 	Acquire func(c Call, owner string) (token int64, err error)
 	// Release frees the lock if the owner holds it. It also succeeds if the owner does not. Required.
 	Release func(c Call, owner string) error
@@ -45,6 +45,9 @@ var (
 
 const ownerPrefix = "owner"
 
+// noGrant is the harm of a lock that stalls.
+const noGrant = "no server grants the lock"
+
 func (l Lock) addTo(c *cluster) error {
 	missing := required(acquireFunction, releaseFunction, l.Acquire != nil, l.Release != nil)
 	switch err := cmp.Or(l.mistake, missing, checkDuration("Lock.Lease", l.Lease, longestOption)); {
@@ -57,7 +60,8 @@ func (l Lock) addTo(c *cluster) error {
 	}
 	c.lease = l.Lease
 	outline := fmt.Sprint(l.requests, l.Holder != nil)
-	return c.addObject(&lock{Lock: l, cluster: c, keepers: c.parts.Sim.Stream("workload/lease")}, outline, acquireFunction, releaseFunction)
+	c.lock = &lock{Lock: l, cluster: c, keepers: c.parts.Sim.Stream("workload/lease")}
+	return c.addObject(c.lock, outline, acquireFunction, releaseFunction)
 }
 
 type lock struct {
@@ -121,42 +125,6 @@ func (l *lock) releaseForNobody(id string) operation {
 	return op
 }
 
-// compete acquires the lock, unless that could spoil a probe.
-func (l *lock) compete(id string) operation {
-	if l.cluster.progress.isProbingLock() {
-		return l.releaseForNobody(id)
-	}
-	return l.acquire(id)
-}
-
-// reclaim releases the lock for each owner that may hold it, and then acquires it. A working server confirms all of that.
-func (l *lock) reclaim(id string) operation {
-	if l.keeps(l.holder) {
-		return l.releaseForNobody(id)
-	}
-	return l.acquireAfter(l.possibleHolders(), id, 0)
-}
-
-// acquireAfter releases the lock for some owners, and then acquires it. Each try of the acquire has an owner of its own.
-func (l *lock) acquireAfter(owners []string, id string, try int) (op operation) {
-	if len(owners) == 0 {
-		op = l.acquire(fmt.Sprint(id, "-", try))
-	} else {
-		op = l.release(owners[len(owners)-1])
-		op.then = func(*history.Operation) *operation {
-			if l.cluster.now() >= l.cluster.quiet() {
-				return nil
-			}
-			return new(l.acquireAfter(owners[:len(owners)-1], id, try))
-		}
-	}
-	const mostRetries = 5 // they take a second; a longer probe would put off the verdict on a lock that is stuck
-	if try < mostRetries {
-		op.afterRefusal = func() operation { return l.acquireAfter(owners, id, try+1) }
-	}
-	return op
-}
-
 func (l *lock) read() operation {
 	return operation{object: l, function: holderFunction, call: func(c Call) (any, error) {
 		owner, token, err := l.Holder(c)
@@ -169,7 +137,7 @@ func (l *lock) random(r *rand.Rand, id string) operation {
 	case n < 3 && l.Holder != nil:
 		return l.read()
 	case n < 7:
-		return l.compete(id)
+		return l.acquire(id)
 	}
 	return l.write(r, id, false)
 }
@@ -178,7 +146,6 @@ func (l *lock) random(r *rand.Rand, id string) operation {
 // have never held it, because each acquire with an unknown outcome can block the lock.
 func (l *lock) write(r *rand.Rand, id string, isBulk bool) operation {
 	if o := l.cluster.outages; l.holder != "" && !l.keeps(l.holder) && o.keepsLock() {
-		o.keptAt = o.now()
 		op := l.challenge(r, id, isBulk)
 		if len(l.cluster.objects) == 1 {
 			op.worth = takeover.HeldBack
@@ -193,7 +160,7 @@ func (l *lock) write(r *rand.Rand, id string, isBulk bool) operation {
 	case l.isBusy && len(l.unsure) > 0:
 		return l.release(l.unsure[len(l.unsure)-1])
 	}
-	return l.compete(id)
+	return l.acquire(id)
 }
 
 // challenge returns a write that must not end the present hold.
@@ -201,7 +168,7 @@ func (l *lock) challenge(r *rand.Rand, id string, isBulk bool) operation {
 	if isBulk || r.IntN(2) == 0 {
 		return l.releaseForNobody(id)
 	}
-	return l.compete(id)
+	return l.acquire(id)
 }
 
 func (l *lock) learn(op *history.Operation) {
@@ -250,7 +217,7 @@ func (l *lock) rehearse(r *rehearsal) error {
 	releaseInVain(unique(ownerPrefix, r.nextID()))
 	r.succeed(second)
 	expectHolder(second.value(), "after that owner has acquired the lock")
-	r.succeed(l.release(second.value()))
+	l.measureWait(r, second.value())
 	return r.mistake
 }
 

@@ -195,3 +195,48 @@ func lockModel(ops operations) linear.Model {
 		State:    func(state any) string { return hold{Owner: state.(string)}.String() },
 	}
 }
+
+// failedReleases returns the last call at each server for the last owner that no server has released.
+func (l *lock) failedReleases() (calls []*history.Operation) {
+	latest := map[string][]*history.Operation{} // by owner, since its last confirmed release
+	for _, op := range l.cluster.operationsOf(l) {
+		if op.Function != releaseFunction.name || !op.Done() {
+			continue
+		}
+		owner := elementOf(op)
+		isOutdated := func(old *history.Operation) bool { return inputOf(old).Node == inputOf(op).Node }
+		if latest[owner] = append(slices.DeleteFunc(latest[owner], isOutdated), op); op.Status == history.OK {
+			delete(latest, owner)
+		}
+	}
+	for _, owner := range l.possibleHolders() {
+		if len(latest[owner]) > 0 {
+			return latest[owner]
+		}
+	}
+	return nil
+}
+
+// lastChange returns the confirmed release of the last owner that clients have seen. Without one, it returns the last confirmed
+// acquire. It may return nil.
+func (l *lock) lastChange() (change *history.Operation) {
+	var grant *history.Operation // an acquire, or a read that shows an owner
+	ops := l.cluster.operationsOf(l)
+	for _, op := range ops {
+		if outputOf[hold](op).Owner == "" {
+			continue
+		}
+		if grant == nil || outputOf[hold](op).Owner != outputOf[hold](grant).Owner {
+			grant = op
+		}
+		if op.Function == acquireFunction.name {
+			change = op
+		}
+	}
+	for _, op := range ops {
+		if grant != nil && op.Function == releaseFunction.name && elementOf(op) == outputOf[hold](grant).Owner && endsHold(op, grant) {
+			return op
+		}
+	}
+	return change
+}

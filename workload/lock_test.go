@@ -189,32 +189,3 @@ func TestUnknownOwnerIsNoStall(t *testing.T) {
 		}
 	}
 }
-
-// For a minute, a server grants the lock only to a client that tries again after a short pause.
-func TestRateLimitDoesNotStarveTheProbe(t *testing.T) {
-	const from, until = time.Second, 3 * time.Second
-	const shortest, longest = 25 * time.Millisecond, 50 * time.Millisecond
-	setup := func(w *faultline.World) {
-		refusedAt := map[*front]time.Duration{}
-		store := addFronts(w, func(f *front, c command) reply {
-			isLimited := c.Do == "acquire" && f.node.Sim().Node("n3").Boot() > 1 && f.now() < time.Minute
-			switch pause := f.now() - refusedAt[f]; {
-			case isLimited && f.now() < until:
-				return reply{Failure: "the outcome is unknown"}
-			case isLimited && (pause < shortest || pause > longest):
-				refusedAt[f] = f.now()
-				return reply{Refusal: "too many requests"}
-			}
-			return f.apply(c)
-		})
-		workload.Add(w, workload.Options{Takeover: time.Second, Within: 10 * time.Second}, store.workloads("lock-alone")...)
-		w.Faults(fault.None())
-		w.Script(fault.Fault{Kind: fault.Kill, At: from, For: time.Millisecond, Target: fault.Target{Nodes: []string{"n3"}}})
-	}
-	for seed := range uint64(5) {
-		out, err := faultline.Once(faultline.Options{Duration: 2 * time.Minute}, seed+1, setup)
-		if err != nil || out.Failure != nil {
-			t.Fatalf("seed %d: %v, %v", seed+1, err, out.Failure)
-		}
-	}
-}

@@ -64,8 +64,6 @@ type operation struct {
 	accesses func(output any, hasCommitted bool) []history.Access
 	// then returns the operation that follows a success at the same server, or nil. It may be nil itself.
 	then func(done *history.Operation) *operation
-	// afterRefusal returns the next try, if this operation follows another and is refused, as by a rate limit. It may be nil.
-	afterRefusal func() operation
 	// repeats is the earlier call of the same request, see [Deduplicated]. It is nil otherwise.
 	repeats *history.Operation
 	// isRight says which output the first run expects, as [valuesOf] writes it. It is nil otherwise.

@@ -40,7 +40,8 @@ type Options struct {
 	// Timeout is how long a client waits for a response. 0 means two takeovers, and at least two seconds.
 	Timeout time.Duration
 	// Within is how soon a connected majority must confirm a write, and how soon the servers must recover and converge
-	// after the faults. With 0, a majority gets 20 seconds, ten takeovers and two leases, and recovery gets 15 minutes more.
+	// after the faults. With 0, a majority gets 20 seconds, two leases, and the longer of ten takeovers and two first
+	// elections. Recovery gets 15 minutes more.
 	// Both also grow by the time that the faults have lasted, because an exponential backoff can wait that long.
 	// Some outages outlast the bound on progress, so a larger bound makes longer runs.
 	Within time.Duration

@@ -26,7 +26,6 @@ type outages struct {
 	confirmedAt  time.Duration // of the latest write
 	isFailing    bool          // a write has failed since then
 	silenceEnded time.Duration // when clients have last gone back to work
-	keptAt       time.Duration // when they have last kept a lock on purpose
 	hung         []string      // see [cluster.hungDisks]
 	hangEnded    time.Duration // when that list has last become empty
 	links        []bool        // for each pair of servers, whether the link from the first to the second is open

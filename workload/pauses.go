@@ -85,9 +85,11 @@ func (r *rehearsal) pauseEach(pool []*kernel.Node) (isEachReplaced bool) {
 		if seen.showsShards() {
 			r.lessons.takeover, t.shardTakeover = max(r.lessons.takeover, seen.last), max(t.shardTakeover, seen.last)
 		}
-		if len(seen.stalled) > 0 && r.opt.promises(Progress) && !r.isCopied(seen.stalled[0], victim, pool) {
+		// A lock that stalls alone shows no shards. It would fail as the only workload too.
+		stalled := slices.DeleteFunc(seen.stalled, piece.isLock)
+		if len(stalled) > 0 && r.opt.promises(Progress) && !r.isCopied(stalled[0], victim, pool) {
 			t.hasSoleOwners, t.tolerated = true, 1
-			t.forwards = t.forwards || r.isForwarded(seen.stalled[0], victim)
+			t.forwards = t.forwards || r.isForwarded(stalled[0], victim)
 		}
 	}
 	return isEachReplaced
@@ -140,9 +142,7 @@ func (r *rehearsal) strike(f func()) {
 // awaitWrites writes each piece at the servers other than the victims. It gives up at the limit, or sooner if some pieces
 // have long been written.
 func (r *rehearsal) awaitWrites(victims []*kernel.Node, limit time.Duration) (seen recovery) {
-	if seen.stalled = r.pieces(); len(seen.stalled) == 0 {
-		seen.stalled = []piece{{object: r.objects[0]}}
-	}
+	seen.stalled = r.pieces()
 	for began := r.now(); len(seen.stalled) > 0 && r.now()-began < limit; {
 		next := seen.stalled[0]
 		if seen.stalled = seen.stalled[1:]; !r.tryPiece(next, victims, max(shortestPause, (r.now()-began)/16)) {
@@ -161,16 +161,39 @@ func (r *rehearsal) awaitWrites(victims []*kernel.Node, limit time.Duration) (se
 func (r *rehearsal) tryPiece(p piece, victims []*kernel.Node, step time.Duration) bool {
 	defer func(timeout time.Duration) { r.timeout = timeout }(r.timeout)
 	r.timeout = max(step, 8*r.lessons.latency)
+	isVictim := func(node string) bool {
+		return slices.ContainsFunc(victims, func(n *kernel.Node) bool { return n.Name() == node })
+	}
+	if p.isLock() {
+		return r.tryLock(slices.DeleteFunc(slices.Clone(r.called()), isVictim), step)
+	}
 	began, node := r.now(), r.accepting()
 	for range r.called() {
-		isVictim := slices.ContainsFunc(victims, func(n *kernel.Node) bool { return n.Name() == node })
-		if !isVictim && r.call(0, r.writeOf(p, r.nextID()), node).err == nil {
+		if !isVictim(node) && r.call(0, r.writeOf(p, r.nextID()), node).err == nil {
 			return true
 		}
 		node = r.after(node)
 	}
 	r.client.Sleep(max(began+step-r.now(), 0))
 	return false
+}
+
+// tryLock reports whether some of the servers grants the lock. Its patience grows with step, and so outlasts any rate limit.
+func (r *rehearsal) tryLock(servers []string, step time.Duration) bool {
+	if len(servers) == 0 {
+		r.client.Sleep(step)
+		return false
+	}
+	attempt := reclaim{
+		caller:   r.caller,
+		lock:     r.lock,
+		id:       r.nextID(),
+		servers:  servers,
+		patience: 4 * step,
+		isWanted: func() bool { return true },
+	}
+	_, isDone := attempt.run()
+	return isDone
 }
 
 // isCopied reports whether a server passes the writes of a piece on to its pool. If it does, the piece has stalled for

@@ -2,9 +2,9 @@ package workload
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
@@ -19,13 +19,13 @@ type progress struct {
 	calm checks.Calm
 	// shards has one entry for each piece, because one dead shard would hide behind the writes of the others.
 	shards []*shard
-	// lock is nil unless a lock is the only workload. A refused acquire shows no stall, because an owner whose outcome is unknown
-	// may hold the lock. So the verdict needs a probe that has ruled that out.
-	lock         *shard
-	isLockProbed bool // right now
+	// lock is the shard of the lock, or nil. It has a probe of its own, see reclaim.go.
+	lock          *shard
+	isLockOverdue bool
+	lockProbedAt  time.Duration // when it has last been overdue
 
-	failure              error // of the check; may be nil
-	hasStalledOnHungDisk bool  // and the test does not promise HungDisk
+	failure              verdict // of the check; its error may be nil
+	hasStalledOnHungDisk bool    // and the test does not promise HungDisk
 }
 
 // shard is what clients have seen of one piece.
@@ -45,14 +45,20 @@ type shard struct {
 func (c *cluster) checkProgress() {
 	p := &progress{cluster: c}
 	c.progress, p.calm = p, c.parts.Checks.OwnProgress(checkProgress, c.times.tick, p.check)
-	if pieces := c.pieces(); len(pieces) > 1 && len(slices.Concat(c.pools...)) > 1 {
-		for _, one := range pieces {
-			p.shards = append(p.shards, &shard{piece: one})
+	hasShards := len(c.pieces()) > 1 && len(slices.Concat(c.pools...)) > 1
+	for _, one := range c.pieces() {
+		s := &shard{piece: one}
+		if one.isLock() {
+			p.lock = s
 		}
+		if hasShards || one.isLock() {
+			p.shards = append(p.shards, s)
+		}
+	}
+	if hasShards {
 		c.addPacedClient("probe-shards", p.probesDue, p.probeOverdue)
 	}
-	if l, isLock := c.objects[0].(*lock); isLock && len(c.objects) == 1 {
-		p.lock = &shard{piece: piece{object: l}}
+	if p.lock != nil {
 		c.addPacedClient("probe-lock", p.lockProbesDue, p.probeLock)
 	}
 	if slices.ContainsFunc(c.pools, func(pool []*kernel.Node) bool { return c.toleratedOf(pool) > 0 }) {
@@ -69,10 +75,17 @@ func (c *cluster) checkProgress() {
 // longestStall returns how long an outage must last so that the check can fail. Other faults may delay the start of the bound, and
 // may let it grow. Clients also need time to miss a shard, and to try each server.
 func (c *cluster) longestStall() time.Duration {
-	return 3*c.times.within/2 + 2*c.times.faultPhase + time.Duration(len(c.servers))*c.times.timeout
+	probes := time.Duration(len(c.servers)) * c.times.timeout
+	if c.lock != nil {
+		probes = leastFailedProbes * (probes + c.lessons.lockWait)
+	}
+	return 3*c.times.within/2 + 2*c.times.faultPhase + probes
 }
 
 func (p *progress) check() error {
+	if p.lock != nil {
+		p.lookAtLock()
+	}
 	if m := p.members; p.now() >= p.quiet() || m.isChanged || m.isUnsure {
 		return nil
 	}
@@ -80,18 +93,30 @@ func (p *progress) check() error {
 	if mayStall && p.hasStalledOnHungDisk {
 		return nil
 	}
-	err := p.checkStall(p.suffices, max(p.outages.confirmedAt, p.outages.keptAt), p.describeStall)
-	for _, s := range p.shards {
-		if err == nil && s.failures >= leastFailedProbes && p.outages.confirmedAt > s.failingSince {
-			err = p.checkStall(p.sufficesFor(s), s.failingSince, s.describeStall)
-		}
-	}
+	harm, err := p.findStall()
 	if err != nil && mayStall {
 		p.hasStalledOnHungDisk = true
 		return nil
 	}
-	p.failure = err
+	p.failure = verdict{check: checkProgress, harm: harm + ", although enough servers are connected", err: err}
 	return err
+}
+
+// findStall returns a stall of all writes, or else of one piece. While the other clients rest for the probe of a lock, the first
+// kind shows as a stall of that lock.
+func (p *progress) findStall() (harm string, err error) {
+	harm = "no write succeeds"
+	err = p.checkStall(p.suffices, max(p.outages.confirmedAt, p.lockProbedAt), p.describeStall)
+	for _, s := range p.shards {
+		isAlone := p.outages.confirmedAt > s.failingSince
+		if err != nil || s.failures < leastFailedProbes || !isAlone && s != p.lock {
+			continue
+		}
+		if err = p.checkStall(p.sufficesFor(s), s.failingSince, p.describeStallOf(s)); err != nil && s == p.lock {
+			harm = noGrant
+		}
+	}
+	return harm, err
 }
 
 // stall says what clients have seen between two times. It returns nil unless they have tried every server in vain.
@@ -99,7 +124,8 @@ type stall func(since, now, bound time.Duration) error
 
 // checkStall fails if writes have failed for the whole bound, while enough servers were healthy. They have not failed before earliest.
 func (p *progress) checkStall(suffices func([]*kernel.Node) bool, earliest time.Duration, describe stall) error {
-	now, since := p.now(), max(earliest, p.members.settledAt, p.outages.silenceEnded, p.outages.hangEnded)
+	elected := p.parts.Plan.Ready + p.lessons.start // the first run has accepted that wait
+	now, since := p.now(), max(earliest, elected, p.members.settledAt, p.outages.silenceEnded, p.outages.hangEnded)
 	if now-since < p.times.within {
 		return nil
 	}
@@ -112,13 +138,6 @@ func (p *progress) checkStall(suffices func([]*kernel.Node) bool, earliest time.
 		return fmt.Errorf("did not happen within %v, and no fault has touched %s since %v: %w\n%s", p.times.within, p.quorumText(), calmSince, err, p.advice())
 	}
 	return nil
-}
-
-func (p *progress) harm() string {
-	if p.lock != nil {
-		return "no server grants the lock, although enough servers are connected"
-	}
-	return "no write succeeds, although enough servers are connected"
 }
 
 func (p *progress) quorumText() string {
@@ -141,27 +160,36 @@ func (p *progress) describeStall(since, now, bound time.Duration) error {
 	if since = max(since, p.stallBegan()); now-since < bound {
 		return nil
 	}
-	var tries []string
 	var writes []*history.Operation
 	lately, servers := (since+now)/2, p.called()
-	if p.lock != nil && p.lock.failedAt < lately {
-		return nil
-	}
 	for _, node := range servers {
 		for _, r := range slices.Backward(p.records) {
 			if r.isWrite && r.Done() && r.Status != history.OK && r.Invoke.Time > lately && inputOf(r.Operation).Node == node {
-				tries, writes = append(tries, r.String()), append(writes, r.Operation)
+				writes = append(writes, r.Operation)
 				break
 			}
 		}
 	}
-	if len(tries) < len(servers) {
+	if len(writes) < len(servers) {
 		return nil
 	}
-	if p.lock != nil {
-		tries = append(tries, "only an acquire counts as a write, and Lock.Acquire must not wait for the lock beyond its timeout")
+	return p.stallError("no write", since, writes)
+}
+
+// stallError lists the last failed write at each server. It does not blame a server that is cut off, which is right to refuse.
+func (p *progress) stallError(noWrite string, since time.Duration, writes []*history.Operation) error {
+	text := fmt.Sprintf("%s has succeeded since %v", noWrite, since.Round(time.Millisecond))
+	var connected []*history.Operation
+	for _, op := range writes {
+		text += "\n" + op.String()
+		if server := slices.Index(p.names, inputOf(op).Node); !p.outages.away[server] {
+			connected = append(connected, op)
+		}
 	}
-	return blame(fmt.Errorf("no write has succeeded since %v\n%s", since.Round(time.Millisecond), strings.Join(tries, "\n")), writes...)
+	if len(connected) > 0 {
+		writes = connected
+	}
+	return blame(errors.New(text), writes...)
 }
 
 // stallBegan returns when clients have tried their first write since the last confirmed write. It returns the current time if
@@ -176,16 +204,17 @@ func (p *progress) stallBegan() time.Duration {
 // leastFailedProbes keeps one unlucky probe, such as at a rate limit, from failing a run.
 const leastFailedProbes = 3
 
-func (s *shard) describeStall(since, now, _ time.Duration) error {
-	if s.failedAt < (since+now)/2 {
-		return nil
+func (p *progress) describeStallOf(s *shard) stall {
+	return func(since, now, _ time.Duration) error {
+		if s.failedAt < (since+now)/2 {
+			return nil
+		}
+		var writes []*history.Operation
+		for _, got := range s.tries {
+			writes = append(writes, got.Operation)
+		}
+		return p.stallError(fmt.Sprint("no write of ", s.piece), since, writes)
 	}
-	var tries []string
-	var writes []*history.Operation
-	for _, got := range s.tries {
-		tries, writes = append(tries, got.String()), append(writes, got.Operation)
-	}
-	return blame(fmt.Errorf("no write of %v has succeeded since %v\n%s", s.piece, since.Round(time.Millisecond), strings.Join(tries, "\n")), writes...)
 }
 
 // sufficesFor is like [cluster.suffices] for one piece. A piece that may have no replica needs each server that may own it.
@@ -203,7 +232,7 @@ func (p *progress) sufficesFor(s *shard) func([]*kernel.Node) bool {
 
 // noteWrite takes a write that has ended. p is nil unless the run checks progress.
 func (p *progress) noteWrite(op operation, r result) {
-	if p == nil || r.Status != history.OK {
+	if p == nil || !p.showsProgress(r.Operation) {
 		return
 	}
 	for _, s := range p.shards {
@@ -211,6 +240,9 @@ func (p *progress) noteWrite(op operation, r result) {
 			continue
 		}
 		s.confirmedAt, s.failures = p.now(), 0
+		if s == p.lock {
+			p.isLockOverdue = false
+		}
 		if server := p.parts.Sim.Node(inputOf(r.Operation).Node); server != nil && !slices.Contains(s.confirmers, server) {
 			s.confirmers = append(s.confirmers, server)
 		}
@@ -228,7 +260,7 @@ func (p *progress) overdue() *shard {
 	now := p.now()
 	rest := max(p.times.within, now-p.outages.began) / 2
 	candidates := slices.DeleteFunc(slices.Clone(p.shards), func(s *shard) bool {
-		return s.failures == 0 && now-max(s.confirmedAt, p.parts.Plan.Ready) < rest
+		return s == p.lock || s.failures == 0 && now-max(s.confirmedAt, p.parts.Plan.Ready) < rest
 	})
 	slices.SortStableFunc(candidates, func(a, b *shard) int { return cmp.Compare(a.confirmedAt, b.confirmedAt) })
 	for _, s := range candidates {
@@ -244,7 +276,8 @@ func (p *progress) overdue() *shard {
 // succeeds at all.
 func (p *progress) probesDue() int {
 	o := p.outages
-	if p.now()/p.times.tick%(ticksPerTakeover/4) != 0 || o.isSilent || !o.hasWritten || p.now()-o.confirmedAt > p.times.within {
+	isResting := o.isSilent || p.isProbingLock()
+	if p.now()/p.times.tick%(ticksPerTakeover/4) != 0 || isResting || !o.hasWritten || p.now()-o.confirmedAt > p.times.within {
 		return 0
 	}
 	s := p.overdue()
@@ -252,33 +285,6 @@ func (p *progress) probesDue() int {
 		return 0
 	}
 	return 1
-}
-
-// lockProbesDue returns 1 if a probe of the lock begins at this tick. No owner keeps the lock on purpose by then.
-func (p *progress) lockProbesDue() int {
-	o := p.outages
-	isResting := o.isSilent && o.hasWritten
-	if isResting || p.now() < max(o.keepingEnds(), o.silenceEnded+p.times.takeover, p.lock.lastEnded()+p.times.within/8) {
-		return 0
-	}
-	return 1
-}
-
-// lastEnded returns when the latest failed probe has ended, or 0.
-func (s *shard) lastEnded() time.Duration {
-	if len(s.tries) == 0 {
-		return 0
-	}
-	return s.tries[len(s.tries)-1].Return.Time
-}
-
-// isProbingLock reports whether a probe relies on being the only client that acquires the lock. p may be nil.
-func (p *progress) isProbingLock() bool { return p != nil && p.isLockProbed }
-
-func (p *progress) probeLock(me *caller, round int) {
-	p.simulator(func() { p.isLockProbed = true })
-	p.probe(me, round, p.lock)
-	p.simulator(func() { p.isLockProbed = false })
 }
 
 // probeOverdue probes the overdue piece, if there still is one.

@@ -20,6 +20,8 @@ type front struct {
 	*store
 	node  *faultline.Node
 	serve func(f *front, c command) reply
+
+	client string // of the command that it serves
 }
 
 // silence is the reply that a front does not send.
@@ -27,8 +29,12 @@ var silence = reply{Failure: "silence"}
 
 // addFronts adds three fronts, and returns their client library.
 func addFronts(w *faultline.World, serve func(f *front, c command) reply) *store {
+	return addManyFronts(w, 3, serve)
+}
+
+func addManyFronts(w *faultline.World, count int, serve func(f *front, c command) reply) *store {
 	s := &store{world: w, agreed: newState(), replies: map[string]reply{}}
-	w.Servers(3, func(n *faultline.Node) kernel.Handler { return &front{s, n, serve} })
+	w.Servers(count, func(n *faultline.Node) kernel.Handler { return &front{store: s, node: n, serve: serve} })
 	return s
 }
 
@@ -40,12 +46,23 @@ func (f *front) Receive(from string, msg any) {
 	c := msg.(command)
 	r, isRepeat := f.replies[c.ID]
 	if !isRepeat {
+		f.client = from
 		r = f.serve(f, c)
 		r.ID = c.ID
 		f.replies[c.ID] = r
 	}
 	if r.Failure != silence.Failure {
 		f.node.Send(from, r)
+	}
+}
+
+// responder returns a function that sends a late reply to the command that the front serves.
+func (f *front) responder(c command) func(reply) {
+	client, boot := f.client, f.node.Boot()
+	return func(r reply) {
+		if r.ID = c.ID; f.node.Alive() && f.node.Boot() == boot {
+			f.node.AfterFunc(0, func() { f.node.Send(client, r) })
+		}
 	}
 }
 

@@ -34,13 +34,13 @@ const (
 )
 
 // timesOf returns the times of a test. A server that grants leases may wait for one of them after a takeover, and for longer
-// than owners rely on it.
+// than owners rely on it. An election after a restart of all servers may be as slow as the first.
 func timesOf(opt Options, first *lessons, lease time.Duration) times {
 	takeover := max(opt.Takeover, shortestTakeover)
 	if opt.Takeover == 0 {
 		takeover = roundUp(max(first.takeover, 8*first.latency))
 	}
-	within := 20*time.Second + 10*takeover + 2*lease
+	within := 20*time.Second + max(10*takeover, 2*roundUp(first.start)) + 2*lease
 	return times{
 		takeover:   takeover,
 		tick:       takeover / ticksPerTakeover,

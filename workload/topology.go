@@ -35,6 +35,11 @@ type piece struct {
 	key    string // may be empty
 }
 
+func (p piece) isLock() bool {
+	_, isLock := p.object.(*lock)
+	return isLock
+}
+
 func (p piece) String() string {
 	if p.key != "" {
 		return "the key " + p.key
@@ -42,30 +47,24 @@ func (p piece) String() string {
 	return p.object.name()
 }
 
-// pieces returns the pieces whose writes a healthy system confirms. A lock is not among them, because it may be held.
+// pieces returns the pieces whose writes a healthy system confirms.
 func (c *cluster) pieces() (all []piece) {
 	for _, o := range c.objects {
-		switch o.(type) {
-		case *lock:
-		case *keys:
-			for i := range hotKeys + coldKeys {
-				all = append(all, piece{o, fmt.Sprint("k", i)})
-			}
-		default:
+		if _, isKeys := o.(*keys); !isKeys {
 			all = append(all, piece{object: o})
+			continue
+		}
+		for i := range hotKeys + coldKeys {
+			all = append(all, piece{o, fmt.Sprint("k", i)})
 		}
 	}
 	return all
 }
 
-// writeOf returns a new write of a piece.
+// writeOf returns a new write of a piece other than a lock, which needs a [reclaim].
 func (c *caller) writeOf(p piece, id string) (op operation) {
 	if k, isKey := p.object.(*keys); isKey {
 		return k.put(p.key, id)
-	}
-	if l, isLock := p.object.(*lock); isLock {
-		c.simulator(func() { op = l.reclaim(id) })
-		return op
 	}
 	c.simulator(func() { op = p.object.write(c.process.Rand, id, true) })
 	return op
