@@ -184,15 +184,13 @@ func (r *rehearsal) tryLock(servers []string, step time.Duration) bool {
 		r.client.Sleep(step)
 		return false
 	}
-	attempt := reclaim{
+	_, isDone := r.lock.reclaim(&attempt{
 		caller:   r.caller,
-		lock:     r.lock,
 		id:       r.nextID(),
 		servers:  servers,
 		patience: 4 * step,
 		isWanted: func() bool { return true },
-	}
-	_, isDone := attempt.run()
+	})
 	return isDone
 }
 

@@ -19,8 +19,8 @@ type progress struct {
 	calm checks.Calm
 	// shards has one entry for each piece, because one dead shard would hide behind the writes of the others.
 	shards []*shard
-	// lock is the shard of the lock, or nil. It has a probe of its own, see reclaim.go.
-	lock          *shard
+	// lockShard is nil without a lock. It has a probe of its own, see reclaim.go.
+	lockShard     *shard
 	isLockOverdue bool
 	lockProbedAt  time.Duration // when it has last been overdue
 
@@ -49,7 +49,7 @@ func (c *cluster) checkProgress() {
 	for _, one := range c.pieces() {
 		s := &shard{piece: one}
 		if one.isLock() {
-			p.lock = s
+			p.lockShard = s
 		}
 		if hasShards || one.isLock() {
 			p.shards = append(p.shards, s)
@@ -58,7 +58,7 @@ func (c *cluster) checkProgress() {
 	if hasShards {
 		c.addPacedClient("probe-shards", p.probesDue, p.probeOverdue)
 	}
-	if p.lock != nil {
+	if p.lockShard != nil {
 		c.addPacedClient("probe-lock", p.lockProbesDue, p.probeLock)
 	}
 	if slices.ContainsFunc(c.pools, func(pool []*kernel.Node) bool { return c.toleratedOf(pool) > 0 }) {
@@ -83,7 +83,7 @@ func (c *cluster) longestStall() time.Duration {
 }
 
 func (p *progress) check() error {
-	if p.lock != nil {
+	if p.lockShard != nil {
 		p.lookAtLock()
 	}
 	if m := p.members; p.now() >= p.quiet() || m.isChanged || m.isUnsure {
@@ -109,10 +109,10 @@ func (p *progress) findStall() (harm string, err error) {
 	err = p.checkStall(p.suffices, max(p.outages.confirmedAt, p.lockProbedAt), p.describeStall)
 	for _, s := range p.shards {
 		isAlone := p.outages.confirmedAt > s.failingSince
-		if err != nil || s.failures < leastFailedProbes || !isAlone && s != p.lock {
+		if err != nil || s.failures < leastFailedProbes || !isAlone && s != p.lockShard {
 			continue
 		}
-		if err = p.checkStall(p.sufficesFor(s), s.failingSince, p.describeStallOf(s)); err != nil && s == p.lock {
+		if err = p.checkStall(p.sufficesFor(s), s.failingSince, p.describeStallOf(s)); err != nil && s == p.lockShard {
 			harm = noGrant
 		}
 	}
@@ -240,7 +240,7 @@ func (p *progress) noteWrite(op operation, r result) {
 			continue
 		}
 		s.confirmedAt, s.failures = p.now(), 0
-		if s == p.lock {
+		if s == p.lockShard {
 			p.isLockOverdue = false
 		}
 		if server := p.parts.Sim.Node(inputOf(r.Operation).Node); server != nil && !slices.Contains(s.confirmers, server) {
@@ -260,7 +260,7 @@ func (p *progress) overdue() *shard {
 	now := p.now()
 	rest := max(p.times.within, now-p.outages.began) / 2
 	candidates := slices.DeleteFunc(slices.Clone(p.shards), func(s *shard) bool {
-		return s == p.lock || s.failures == 0 && now-max(s.confirmedAt, p.parts.Plan.Ready) < rest
+		return s == p.lockShard || s.failures == 0 && now-max(s.confirmedAt, p.parts.Plan.Ready) < rest
 	})
 	slices.SortStableFunc(candidates, func(a, b *shard) int { return cmp.Compare(a.confirmedAt, b.confirmedAt) })
 	for _, s := range candidates {
@@ -280,8 +280,7 @@ func (p *progress) probesDue() int {
 	if p.now()/p.times.tick%(ticksPerTakeover/4) != 0 || isResting || !o.hasWritten || p.now()-o.confirmedAt > p.times.within {
 		return 0
 	}
-	s := p.overdue()
-	if s == nil || s.failures > 0 && p.now()-s.failedAt < min((p.now()-s.failingSince)/2, p.times.within/4) {
+	if p.overdue() == nil {
 		return 0
 	}
 	return 1
@@ -295,29 +294,25 @@ func (p *progress) probeOverdue(me *caller, round int) {
 	}
 }
 
-// probe writes a piece at each server until one confirms. It reads a key first, because a write could hide damage.
+// probe writes a piece until some server confirms it. Its patience grows while the piece fails. It reads a key first, because a
+// write could hide damage.
 func (p *progress) probe(me *caller, round int, s *shard) {
-	var node string
-	var isFirst bool
 	began := p.now()
-	p.simulator(func() { node, isFirst = p.accepting(), s.failures == 0 })
-	var tries []result
-	for i := range p.called() {
-		op := me.writeOf(s.piece, fmt.Sprint(me.id(round), "-", i+1))
-		if i == 0 && isFirst && op.readBack != nil && s.key != "" {
-			me.callAny(round, *op.readBack)
+	a := &attempt{caller: me, round: round, id: me.id(round), servers: p.called()}
+	a.isWanted = func() bool { return p.now() < p.quiet() && s.confirmedAt <= began && !p.outages.isSilent }
+	var isFirst bool
+	p.simulator(func() {
+		if isFirst = s.failures == 0; !isFirst {
+			a.patience = min((began-s.failingSince)/2, p.times.within/4)
 		}
-		p.simulator(func() { op = p.carefully(op, node) })
-		if !op.function.isWrite || p.now() >= p.quiet() {
-			return
-		}
-		got := me.call(round, op, node)
-		if got.err == nil {
-			return
-		}
-		tries, node = append(tries, got), p.after(node)
+	})
+	if k, isKey := s.object.(*keys); isKey && isFirst {
+		me.callAny(round, k.get(s.key))
 	}
-	p.simulator(func() { s.noteFailure(began, tries) })
+	failed, _ := a.insist(func(id, node string) operation { return p.carefully(me.writeOf(s.piece, id), node) })
+	if len(failed) > 0 {
+		p.simulator(func() { s.noteFailure(began, failed) })
+	}
 }
 
 // noteFailure takes a probe that has failed at every server.

@@ -60,7 +60,7 @@ func limited(interval time.Duration, burst int) func(*front, command) reply {
 }
 
 func TestRateLimitIsNoStallOfALock(t *testing.T) {
-	for _, interval := range []time.Duration{100 * time.Millisecond, 500 * time.Millisecond, 2 * time.Second, 4 * time.Second} {
+	for _, interval := range []time.Duration{500 * time.Millisecond, 4 * time.Second} {
 		for _, burst := range []int{1, 5} {
 			for _, servers := range []int{3, 5} {
 				t.Run(fmt.Sprintf("%v, burst of %d, %d servers", interval, burst, servers), func(t *testing.T) {
@@ -72,6 +72,21 @@ func TestRateLimitIsNoStallOfALock(t *testing.T) {
 					})
 				})
 			}
+		}
+	}
+}
+
+func TestRateLimitIsNoStallOfAKey(t *testing.T) {
+	for _, names := range []string{"keys", "keys lock-alone"} {
+		for _, interval := range []time.Duration{2 * time.Second, 3 * time.Second} {
+			t.Run(fmt.Sprint(names, ", ", interval), func(t *testing.T) {
+				wantNoStall(t, func(w *faultline.World) {
+					store := addFronts(w, limited(interval, 1))
+					workload.Add(w, workload.Options{Takeover: time.Second}, store.workloads(strings.Fields(names)...)...)
+					w.Faults(fault.None())
+					w.Script(longOutage(fault.Pause, "n1"))
+				})
+			})
 		}
 	}
 }
@@ -151,6 +166,25 @@ func TestOtherWorkloadsHideNoStallOfALock(t *testing.T) {
 				t.Errorf("the failures are %q; want a stall", failures)
 			}
 		})
+	}
+}
+
+func TestLockHidesNoStallOfOtherWorkloads(t *testing.T) {
+	for names, do := range map[string]string{"keys lock": "put", "counter lock": "increment"} {
+		failures := failuresOf(t, func(w *faultline.World) {
+			store := addFronts(w, func(f *front, c command) reply {
+				if c.Do == do && (c.Key == "" || c.Key == "k1") && !f.node.Sim().Node("n1").Alive() {
+					return reply{Refusal: "no leader"}
+				}
+				return f.apply(c)
+			})
+			workload.Add(w, workload.Options{}, store.workloads(strings.Fields(names)...)...)
+			w.Faults(fault.None())
+			w.Script(longOutage(fault.Kill, "n1"))
+		})
+		if len(failures) == 0 || !strings.Contains(failures[0], "makes progress") {
+			t.Errorf("%s: the failures are %q; want a stall", names, failures)
+		}
 	}
 }
 

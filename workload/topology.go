@@ -61,7 +61,7 @@ func (c *cluster) pieces() (all []piece) {
 	return all
 }
 
-// writeOf returns a new write of a piece other than a lock, which needs a [reclaim].
+// writeOf returns a new write of a piece other than a lock, which needs [lock.reclaim].
 func (c *caller) writeOf(p piece, id string) (op operation) {
 	if k, isKey := p.object.(*keys); isKey {
 		return k.put(p.key, id)
