@@ -28,6 +28,16 @@ func childOutput(pattern string, settings ...string) string {
 	return string(output)
 }
 
+// wantOutput demands that an output has some texts.
+func wantOutput(t *testing.T, output string, texts ...string) {
+	t.Helper()
+	for _, text := range texts {
+		if !strings.Contains(output, text) {
+			t.Errorf("the output lacks %q:\n%s", text, output)
+		}
+	}
+}
+
 // The search ends with its first full seed, and that seed fails.
 func TestDifferenceIsToldBesideAnotherFailure(t *testing.T) {
 	if os.Getenv("IS_CHILD") != "" {
@@ -95,20 +105,23 @@ func TestStoppedSearchAsksForNoBudget(t *testing.T) {
 	}
 }
 
+// failsInFailovers is a system that fails only in the search of failovers.
+func failsInFailovers(w *faultline.World) {
+	w.Invariant("planted", func(*faultline.Node) error {
+		for _, f := range w.Active() {
+			if strings.HasPrefix(f.ID, "failover/") {
+				w.Fail("no failover", "a server is taken away")
+			}
+		}
+		return nil
+	})
+	workload.Add(w, workload.Options{}, newStore(w, design{}).counter())
+}
+
 // go test names the run of a failover below the subtest of its search.
 func TestNameOfAFailoverMakesOnlyThatRun(t *testing.T) {
 	if os.Getenv("IS_CHILD") != "" {
-		faultline.Run(t, faultline.Options{}, func(w *faultline.World) {
-			w.Invariant("planted", func(*faultline.Node) error {
-				for _, f := range w.Active() {
-					if strings.HasPrefix(f.ID, "failover/") {
-						w.Fail("no failover", "a server is taken away")
-					}
-				}
-				return nil
-			})
-			workload.Add(w, workload.Options{}, newStore(w, design{}).counter())
-		})
+		faultline.Run(t, faultline.Options{}, failsInFailovers)
 		return
 	}
 	output := childOutput("^"+t.Name()+"$", "FAULTLINE_BUDGET=200ms")
@@ -121,8 +134,46 @@ func TestNameOfAFailoverMakesOnlyThatRun(t *testing.T) {
 	withoutSearch := t.Name() + name[strings.LastIndex(name, "/"):]
 	for pattern, want := range map[string]string{name: name, ofEditor: name, withoutSearch: withoutSearch} {
 		output := childOutput(pattern, "FAULTLINE_BUDGET=200ms")
-		if !strings.Contains(output, "--- FAIL: "+want) || !strings.Contains(output, "1 finding in 1 run\n") {
-			t.Errorf("-run %s makes other runs:\n%s", pattern, output)
+		wantOutput(t, output, "--- FAIL: "+want, "1 finding in 1 run\n", "tried: 1 named run\n")
+	}
+}
+
+// The pattern selects the search, and leaves out the subtest of its failure.
+func TestFailureThatIsLeftOutFailsTheTest(t *testing.T) {
+	if os.Getenv("IS_CHILD") != "" {
+		faultline.Run(t, faultline.Options{}, failsInFailovers)
+		return
+	}
+	output := childOutput(t.Name()+"/failovers/mistyped", "FAULTLINE_BUDGET=200ms")
+	wantOutput(t, output, "--- FAIL: "+t.Name()+" ", "a server is taken away")
+}
+
+func TestPatternMustMatchARun(t *testing.T) {
+	if os.Getenv("IS_CHILD") != "" {
+		faultline.Run(t, faultline.Options{}, func(w *faultline.World) {
+			if w.Seed() == 0x1234567812345678 {
+				w.Sim().After(0, func() { w.Fail("planted", "the named seed fails") })
+			}
+			workload.Add(w, workload.Options{}, newStore(w, design{}).counter())
+		})
+		t.Run("own", func(*testing.T) {})
+		return
+	}
+	const noRun, passes = "matches no run of TestPatternMustMatchARun", "\nPASS\n"
+	for pattern, want := range map[string]string{
+		t.Name() + "/seed=0x1234567812345678":                      "the named seed fails",
+		t.Name() + "/seed=0x1234567812345679":                      "1 run, 0 failed",
+		t.Name() + "/pin=gone":                                     noRun,
+		t.Name() + "/passing_seeds":                                noRun,
+		t.Name() + "/failovers/seed=0x5a11000000000001:failovr.19": noRun,
+		"^" + t.Name() + "$/^pin=gone$":                            noRun,
+		t.Name() + "/failovers":                                    passes,
+		t.Name() + "/failovers/seed=":                              passes,
+		t.Name() + "/own":                                          passes,
+		"PatternMustMatch/pin=gone":                                passes, // it may be for another test
+	} {
+		if output := childOutput(pattern, "FAULTLINE_BUDGET=20ms"); !strings.Contains(output, want) {
+			t.Errorf("with -run %s, the output lacks %q:\n%s", pattern, want, output)
 		}
 	}
 }

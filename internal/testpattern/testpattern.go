@@ -87,14 +87,37 @@ func Narrows(name, run string) bool {
 	return len(rests) > 0 && !slices.ContainsFunc(rests, selectsAll)
 }
 
+// AimsAt reports whether a value of -run spells out the name of a test, and selects only some of its subtests. A pattern
+// such as /foo may be meant for the subtests of other tests.
+func AimsAt(name, run string) bool {
+	spellsName := func(levels []string) bool { return spells(levels, name) }
+	return Narrows(name, run) && slices.ContainsFunc(Split(run), spellsName)
+}
+
+// spells reports whether the first levels of a pattern spell out the name of a test.
+func spells(levels []string, name string) bool {
+	depth := strings.Count(name, "/") + 1
+	return len(levels) >= depth && Plain(strings.Join(levels[:depth], "/")) == Plain(name)
+}
+
+// Plain returns the name that a pattern spells out, without the anchors and the escapes that editors add.
+func Plain(pattern string) string {
+	return strings.NewReplacer(`\Q`, "", `\E`, "", `\`, "", "^", "", "$", "", " ", "_").Replace(pattern)
+}
+
 // Within returns the pattern that selects the named test, and those of its subtests that a value of -run selects.
+// It aims at that test only if the value does, see [AimsAt].
 func Within(name, run string) string {
+	test := Exact(name)
 	if !Narrows(name, run) {
-		return Exact(name)
+		return test
+	}
+	if !AimsAt(name, run) {
+		test = "()" + test // it matches the same, but is no longer a plain name
 	}
 	var alternatives []string
 	for _, rest := range Below(name, run) {
-		alternatives = append(alternatives, Exact(name)+"/"+strings.Join(rest, "/"))
+		alternatives = append(alternatives, test+"/"+strings.Join(rest, "/"))
 	}
 	return strings.Join(alternatives, "|")
 }

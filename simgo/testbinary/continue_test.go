@@ -259,11 +259,12 @@ func TestChildPattern(t *testing.T) {
 	for _, c := range []struct{ name, user, want string }{
 		{"TestA", "", `^TestA$`},
 		{"TestA", "A|B", `^TestA$`},
-		{"TestA", "A/x", `^TestA$/x`},
+		{"TestA", "TestA/x", `^TestA$/x`},
+		{"TestA", "/x", `()^TestA$/x`},
 		{"TestA", "A/x/y|TestA/z|B/w", `^TestA$/x/y|^TestA$/z`},
 		{"TestA", "A/x|^TestA$", `^TestA$`},
-		{"TestA", "(A|B)/[/|]/x", `^TestA$/[/|]/x`},
-		{"TestA/a+b", "A/a/x", `^TestA$/^a\+b$/x`},
+		{"TestA", "(A|B)/[/|]/x", `()^TestA$/[/|]/x`},
+		{"TestA/a+b", "A/a/x", `()^TestA$/^a\+b$/x`},
 		{"TestA/a+b", "A", `^TestA$/^a\+b$`},
 	} {
 		if got := testpattern.Within(c.name, c.user); got != c.want {

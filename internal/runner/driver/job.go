@@ -38,6 +38,7 @@ type job struct {
 	cause      *finding.Cause      // of its failure, if that has a diagnosis; may be nil
 	command    string              // replays its failure, if the usual command would not; see [runner.commandOfDifference]
 	leadSeed   bool                // the first of the seeds that the test's name decides
+	isNamed    bool                // go test -run names it
 
 	search       bool // it is an enumerated schedule
 	isSystematic bool // a search has proposed its experiment, and counts it

@@ -81,7 +81,7 @@ func (s *Sweep) checkLead() bool {
 	}
 	s.lead.done = true
 	s.workers.close() // what follows needs the processors
-	return s.T.Run(name, func(t *testing.T) {
+	return s.reportIn(s.T, name, func(t *testing.T) {
 		r := s.recipe(s.lead.job)
 		x := s.runner.try(t, r)
 		if x.Failure == nil {

@@ -115,6 +115,7 @@ func (l *loop) attempt(t *testing.T, r *search.Run) *attempt {
 	}
 	endsSmallSeeds := l.sweep.repeatLeadBefore(t, r)
 	a := &attempt{job: l.jobOf(r), verdict: l.askWorkers(r)}
+	l.sweep.unmet.note(t, a.job)
 	var cpu time.Duration
 	switch {
 	case a.verdict != nil && a.verdict.Failure == "":
@@ -218,7 +219,7 @@ func (l *loop) runsTwice(r *search.Run, a *attempt) bool {
 	if a.run.Failure != nil || a.run.SetupErr != nil {
 		return false
 	}
-	isDue := a.job.leadSeed && !r.Heavy && !l.repeatsLater(a.job, a.run) || a.job.expectsDifference()
+	isDue := a.job.leadSeed && !r.Heavy && !l.repeatsLater(a.job, a.run) || a.job.expectsDifference() || a.job.isNamed
 	return l.Env.Rerun == env.RerunAll || l.Env.Rerun == env.RerunFirst && isDue
 }
 

@@ -131,8 +131,9 @@ func (p *planner) listJobs() (jobs, error) {
 		p.skipEmpty(count, len(e.SeedList))
 		return jobs{seeds: count, run: func(i int) artifact.Run { return e.SeedList[first+i*every] }}, nil
 	}
-	if selected := p.selectedExperiments(); selected != nil {
-		return jobs{first: selected}, nil
+	if named := p.namedRuns(); named != nil {
+		p.Summary.HasNamedRuns = true
+		return jobs{first: named}, nil
 	}
 	pinned, err := pinJobs(p.Test)
 	if err != nil {

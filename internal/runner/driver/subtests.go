@@ -160,7 +160,7 @@ func (l *loop) runSeeds() bool {
 		return failed == nil && hidden == nil
 	})
 	if hidden != nil {
-		passed := l.T.Run(hidden.job.name, func(t *testing.T) { l.sweep.finish(t, hidden) })
+		passed := l.reportIn(l.T, hidden.job.name, func(t *testing.T) { l.sweep.finish(t, hidden) })
 		l.isOver = !passed && !l.sweep.goesOnAfter(hidden)
 		return passed
 	}
@@ -208,11 +208,11 @@ func (l *loop) concludeSystematic(t *testing.T, _ *search.Run, a *attempt) bool 
 func (l *loop) concludeApart(t *testing.T, a *attempt) bool {
 	t.Helper()
 	hasBegun := false
-	passed := t.Run(a.job.name, func(t *testing.T) {
+	passed := l.reportIn(t, a.job.name, func(t *testing.T) {
 		hasBegun = true
 		l.conclude(t, a)
 	})
-	if !hasBegun { // go test has left the subtest out
+	if !hasBegun { // -failfast has ended the reports
 		l.learn(a)
 	}
 	return passed

@@ -35,6 +35,7 @@ type Sweep struct {
 	findings *findings
 	waits    waits
 	standIns standIns
+	unmet    unmetPattern
 
 	jobs      jobs
 	onlyFinds bool // it looks for one failure, and reports no other
@@ -135,6 +136,7 @@ func (s *Sweep) Run() (unavailable *run.SkipError) {
 		s.recheck()
 		return nil
 	}
+	s.unmet = s.aimedPattern()
 	l := s.newLoop()
 	if !s.failsAgain() {
 		l.runAll()
@@ -166,6 +168,7 @@ func (s *Sweep) Run() (unavailable *run.SkipError) {
 		s.Summary.Accounts.DropBudgetWarnings()
 	}
 	s.reportStalePins()
+	s.unmet.failIfUnmet(s.T)
 	s.kind.Summarize(end)
 	s.saveCoverage(s.T)
 	s.findings.withdraw()

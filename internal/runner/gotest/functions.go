@@ -88,15 +88,22 @@ func (p Test) selectedBy(pattern string) []string {
 func (p Test) NamedSubtests() []string { return p.namedBy(flagValue("test.run")) }
 
 func (p Test) namedBy(pattern string) (names []string) {
-	plain := strings.NewReplacer(`\Q`, "", `\E`, "", `\`, "", "^", "", "$", "")
 	for _, levels := range testpattern.Below(p.Name, pattern) {
-		name := plain.Replace(strings.Join(levels, "/"))
+		name := testpattern.Plain(strings.Join(levels, "/"))
 		if name == "" || strings.ContainsAny(name, "*?|()[]{}") || !testpattern.Runs(p.Name+"/"+name, pattern, "") {
 			return nil
 		}
 		names = append(names, name)
 	}
 	return names
+}
+
+// AimedPattern returns the pattern of go test -run if it names the test and selects among its subtests, and else "".
+func (p Test) AimedPattern() string {
+	if run := flagValue("test.run"); testpattern.AimsAt(p.Name, run) {
+		return run
+	}
+	return ""
 }
 
 func flagValue(name string) string {

@@ -25,7 +25,7 @@ type Function struct {
 	what    string   // says what is to be replayed
 	pins    bool     // all tests run with their pins
 
-	started func() ([]string, bool) // see startedSubtests
+	started func() ([]string, bool) // see StartedSubtests
 }
 
 // functionTest is the test of a whole function. Package testing has no exported type for the
@@ -61,7 +61,7 @@ func FunctionOf(t *testing.T) *Function {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.tests = append(f.tests, t.Name())
-	f.started = func() ([]string, bool) { return startedSubtests(t) }
+	f.started = func() ([]string, bool) { return StartedSubtests(t) }
 	return f
 }
 
@@ -156,10 +156,10 @@ func (f *Function) reportUnusedPins(top functionTest) {
 	_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: %s passes, %s\n", top.Name(), text)
 }
 
-// startedSubtests returns the names of all subtests of the process that have been started, also of
-// those that have skipped themselves. Package testing keeps them to make names unique. It reports false
-// if this release of Go keeps them elsewhere.
-func startedSubtests(t *testing.T) (names []string, ok bool) {
+// StartedSubtests returns the names of all subtests of the process that have been started, also of
+// those that have skipped themselves, or that go test has left out. Package testing keeps them to make names unique.
+// It reports false if this release of Go keeps them elsewhere.
+func StartedSubtests(t *testing.T) (names []string, ok bool) {
 	at := reflect.ValueOf(t)
 	for _, field := range []string{"tstate", "match"} {
 		if at = at.Elem().FieldByName(field); !at.IsValid() || at.Kind() != reflect.Pointer || at.IsNil() {

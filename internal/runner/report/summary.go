@@ -44,6 +44,7 @@ type Summary struct {
 	Finish       string              // how to make the runs that the enumerations have left; may be empty
 	More         string              // how to run more seeds; empty if that was decided
 
+	HasNamedRuns    bool // go test -run has named the runs, so they are not random
 	ExpectsRefusals bool // some operations are meant to fail in every run
 	NeedsExamples   bool // what the totals show has no step, line or replay, so it is a note and no warning
 

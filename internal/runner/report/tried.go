@@ -38,9 +38,12 @@ func (s *Summary) runsLeft() int { return s.Accounts.sum(func(a Account) int { r
 
 // tried counts the cases of each kind that the search has.
 func (s *Summary) tried() []artifact.Tried {
-	seeds := s.Runs - s.Pins
+	seeds, noun := s.Runs-s.Pins, "random seed"
+	if s.HasNamedRuns {
+		noun = "named run"
+	}
 	list := append(gather(s.Accounts, func(a Account) []artifact.Tried { return a.Tried }),
-		TriedOf("random seed", seeds, seeds),
+		TriedOf(noun, seeds, seeds),
 		artifact.Tried{Kind: nounFor(s.Retries, "repeat") + " with fewer faults", All: s.Retries, Begun: s.Retries},
 		artifact.Tried{Kind: s.pinsNoun(), All: s.Pins, Begun: s.Pins},
 	)
