@@ -5,12 +5,14 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
+	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/recheck"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/world/startup"
@@ -176,6 +178,65 @@ func TestPatternMustMatchARun(t *testing.T) {
 			t.Errorf("with -run %s, the output lacks %q:\n%s", pattern, want, output)
 		}
 	}
+}
+
+// panicking returns a system whose servers panic at their first request, in the kinds of seed that the variable BUGS names.
+func panicking() func(*faultline.World) {
+	bugs := strings.Fields(os.Getenv("BUGS"))
+	return func(w *faultline.World) {
+		serve := func(f *front, c command) reply {
+			switch {
+			case w.Seed() == startup.FirstSeed:
+			case run.IsSmall(w.Seed()) && slices.Contains(bugs, "small"):
+				panicInSmallSeed()
+			case !run.IsSmall(w.Seed()) && slices.Contains(bugs, "full"):
+				panicInFullSeed()
+			}
+			return f.apply(c)
+		}
+		workload.Add(w, withoutFailover, addFronts(w, serve).keys())
+	}
+}
+
+func panicInSmallSeed() { panic("small") }
+
+func panicInFullSeed() { panic("full") }
+
+// accepting runs a test as faultline test --accept does. It returns the output, and what the test tells that command.
+func accepting(t *testing.T, findings []int, settings ...string) (string, *protocol.SweepFailures) {
+	t.Helper()
+	suite := protocol.Suite{Reports: filepath.Join(t.TempDir(), "reports"), Accept: true, Findings: findings}
+	output := childOutput("^"+t.Name()+"$", append(suite.ForSweeps(), settings...)...)
+	reports, _, err := protocol.ReadLines[protocol.Report](suite.Reports, 0)
+	if err != nil || len(reports) == 0 || reports[len(reports)-1].Sweep == nil {
+		t.Fatalf("the test has not reported (%v):\n%s", err, output)
+	}
+	return output, reports[len(reports)-1].Sweep
+}
+
+func TestChosenFindingLeavesTheOthersRed(t *testing.T) {
+	if os.Getenv("IS_CHILD") != "" {
+		faultline.Run(t, faultline.Options{}, panicking())
+		return
+	}
+	artifacts, budget := "FAULTLINE_ARTIFACTS="+t.TempDir(), "FAULTLINE_BUDGET=20ms"
+	output := childOutput("^"+t.Name()+"$", "BUGS=small full", artifacts, budget)
+	rows := regexp.MustCompile(`(?m)^ +[12] +panic .* panics: (\w+)`).FindAllStringSubmatch(output, -1)
+	if len(rows) != 2 {
+		t.Fatalf("want two findings:\n%s", output)
+	}
+	first, second := rows[0][1], rows[1][1]
+
+	output, told := accepting(t, []int{2}, "BUGS=small full", artifacts, budget)
+	wantOutput(t, output, "\nPASS\n")
+	wantOutput(t, strings.Join(told.New, "\n"), second)
+	wantOutput(t, told.Covered, "other failures remain", "panics: "+first)
+
+	output, _ = accepting(t, []int{1}, "BUGS="+second, artifacts, budget)
+	wantOutput(t, output, "--- FAIL: "+t.Name(), "finding 1 of the last report no longer occurs", "panics: "+second)
+
+	output, told = accepting(t, []int{1}, "BUGS=", artifacts, budget)
+	wantOutput(t, output+told.Covered, "\nPASS\n", "finding 1 of the last report no longer occurs", "no other failure remains")
 }
 
 // The user edits both the system and the test, and the test no longer calls Unexpected.

@@ -116,14 +116,17 @@ func (a *Ledger) TooBroad() string {
 
 // New returns the signatures that --accept must add. It also returns a headline for each signature that names a cause.
 // The other signatures quote their failures.
-func (a *Ledger) New() (signatures []string, headlines map[string]string) {
-	signatures, headlines = finding.RunEntries(a.chosen.runsAmong(a.newRuns), a.Met()), map[string]string{}
-	signatures = append(signatures, a.newWorkloadEntries(headlines)...)
+func (a *Ledger) New() (signatures []string, headlines map[string]string) { return a.newFor(a.chosen) }
+
+// newFor is [Ledger.New] for some findings, or for all failures if only is nil.
+func (a *Ledger) newFor(only *chosen) (signatures []string, headlines map[string]string) {
+	signatures, headlines = finding.RunEntries(only.runsAmong(a.newRuns), a.Met()), map[string]string{}
+	signatures = append(signatures, a.newWorkloadEntries(only, headlines)...)
 	var causes []finding.Cause
 	for _, e := range a.examples {
 		causes = append(causes, e.Cause)
 	}
-	for _, c := range finding.Entries(a.chosen.causesAmong(causes)) {
+	for _, c := range finding.Entries(only.causesAmong(causes)) {
 		signatures = append(signatures, c.Signature(a.test))
 		fits := func(e example) bool { return e.Cause.Trigger == c.Trigger && c.Accepts(e.Cause) }
 		if i := slices.IndexFunc(a.examples, fits); i >= 0 {

@@ -82,8 +82,8 @@ func hasFaults(x *run.Result, kinds []string) bool {
 }
 
 // newWorkloadEntries returns the fewest signatures that cover the new fates, with a headline for each.
-func (a *Ledger) newWorkloadEntries(headlines map[string]string) (signatures []string) {
-	fates := a.chosen.fatesAmong(a.test, a.newFates)
+func (a *Ledger) newWorkloadEntries(only *chosen, headlines map[string]string) (signatures []string) {
+	fates := only.fatesAmong(a.test, a.newFates)
 	var all []string
 	for _, f := range fates {
 		all = append(all, f.Cause.Signature(a.test))

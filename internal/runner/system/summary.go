@@ -123,14 +123,35 @@ func (k *Kind) reportAccepted() {
 	if told.Covered != "" && !s.HasRaceDetector() {
 		told.Covered += "; data races were not checked, which needs -race"
 	}
-	if told.Covered != "" && len(protocol.FindingsToAccept()) > 0 { // the search has passed over the other findings too
-		told.Covered = "only the chosen findings are accepted; any other findings stay red"
-	}
 	if s.Summary.Accepted > 0 && len(s.Summary.Findings) == 0 {
 		s.T.Logf("faultline: %s had only accepted failures, and may have ended early:\n%s",
 			human.Plural(s.Summary.Accepted, "run"), actions.Defuse(strings.Join(slices.Concat(told.Met, told.New), "\n")))
 	}
+	if len(protocol.FindingsToAccept()) > 0 && !s.T.Failed() { // the search has passed over the other findings too
+		told.Covered = k.judgeChoice(len(told.New) > 0)
+	}
 	if err := protocol.ReportToCommand(protocol.Report{Package: s.Test.Package, Sweep: told}); err != nil {
 		s.T.Error("faultline:", err)
 	}
+}
+
+// judgeChoice says what --finding has not accepted. If nothing is accepted while other failures remain, the numbers
+// were those of an old report. It then fails the test, and returns "".
+func (k *Kind) judgeChoice(hasAccepted bool) string {
+	k.Sweep.T.Helper()
+	var lines []string
+	for _, number := range k.accepted.Gone() {
+		lines = append(lines, fmt.Sprintf("finding %d of the last report no longer occurs, or is accepted already", number))
+	}
+	others := k.accepted.Unchosen()
+	if len(others) == 0 {
+		return strings.Join(append(lines, "no other failure remains"), "; ")
+	}
+	lines = append(lines, "other failures remain, so the test stays red; run it again for their numbers:")
+	text := strings.Join(lines, "; ") + "\n" + strings.Join(others, "\n")
+	if hasAccepted {
+		return text
+	}
+	k.Sweep.T.Error("faultline: nothing was accepted: " + actions.Defuse(text))
+	return ""
 }
