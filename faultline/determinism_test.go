@@ -1,10 +1,13 @@
 package faultline
 
 import (
+	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/hmdsefi/faultline/artifact"
 )
 
 func TestNondeterminismIsFound(t *testing.T) {
@@ -51,4 +54,19 @@ func TestReplayOfNondeterminismFails(t *testing.T) {
 	for _, setting := range []string{"FAULTLINE_REPLAY=" + dir, "FAULTLINE_SCHEDULE=" + filepath.Join(dir, "schedule.json")} {
 		runScenario(t, "package-state", setting).wants(t, "faultline: determinism at ")
 	}
+}
+
+// The file does not say why its seed is pinned.
+func TestPinnedSeedRunsTwice(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	folder := filepath.Join(dir, artifact.PinDir("TestScenario/#00"))
+	if err := os.MkdirAll(folder, 0o777); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(filepath.Join(folder, "differs.seed"), []byte("7\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	o := runScenarioArgs(t, "package-state", []string{"-test.run=^TestScenario$//pin"}, "SCENARIO_DIR="+dir)
+	o.wants(t, "faultline: determinism at ", "--- FAIL: TestScenario/#00/pin=differs")
 }

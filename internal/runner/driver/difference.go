@@ -19,6 +19,13 @@ func (j job) expectsDifference() bool {
 	return j.expect != nil && j.expect.Kind == failure.KindDeterminism
 }
 
+// mayStandForDifference reports whether the user may have asked for a job because two runs differ. Only a schedule
+// records its failure, so any seed in a pin or in a pattern can stand for that.
+func (j job) mayStandForDifference() bool {
+	isPinnedSeed := j.pinned && j.replay == nil && !j.nearPin
+	return j.expectsDifference() || isPinnedSeed || j.isNamed
+}
+
 // commandOfDifference returns the command that shows again that the runs of a job differ. It returns "" for other failures.
 //
 // The difference may need another process, or what other runs have left behind. The command then repeats the search,

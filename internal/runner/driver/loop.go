@@ -219,7 +219,7 @@ func (l *loop) runsTwice(r *search.Run, a *attempt) bool {
 	if a.run.Failure != nil || a.run.SetupErr != nil {
 		return false
 	}
-	isDue := a.job.leadSeed && !r.Heavy && !l.repeatsLater(a.job, a.run) || a.job.expectsDifference() || a.job.isNamed
+	isDue := a.job.leadSeed && !r.Heavy && !l.repeatsLater(a.job, a.run) || a.job.mayStandForDifference()
 	return l.Env.Rerun == env.RerunAll || l.Env.Rerun == env.RerunFirst && isDue
 }
 
