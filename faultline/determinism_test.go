@@ -1,6 +1,7 @@
 package faultline
 
 import (
+	"bytes"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -8,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/internal/recheck"
 )
 
 func TestNondeterminismIsFound(t *testing.T) {
@@ -69,4 +71,32 @@ func TestPinnedSeedRunsTwice(t *testing.T) {
 	}
 	o := runScenarioArgs(t, "package-state", []string{"-test.run=^TestScenario$//pin"}, "SCENARIO_DIR="+dir)
 	o.wants(t, "faultline: determinism at ", "--- FAIL: TestScenario/#00/pin=differs")
+}
+
+// The command makes such a list of an artifact and its evidence.
+func TestRecheckOfNondeterminism(t *testing.T) {
+	t.Parallel()
+	dir := runScenario(t, "package-state").dir(t)
+	list, err := recheck.Read(filepath.Join(dir, recheck.EvidenceFile))
+	if err != nil {
+		t.Fatal(err)
+	}
+	schedule, err := os.ReadFile(filepath.Join(dir, artifact.ScheduleFile))
+	if err != nil {
+		t.Fatal(err)
+	}
+	older := bytes.ReplaceAll(schedule, []byte(`"two runs differ"`), []byte(`"this seed runs the same in each new process"`))
+	path := filepath.Join(t.TempDir(), recheck.FileName)
+	for _, recorded := range [][]byte{schedule, older} {
+		list.Findings[0].Runs = []recheck.Run{{Schedule: recorded, Message: "this seed runs the same in each new process"}}
+		if err := list.Write(path); err != nil {
+			t.Fatal(err)
+		}
+		o := runScenario(t, "package-state", "FAULTLINE_RECHECK="+path)
+		o.wants(t, "finding 1: still there: it fails in its recorded run")
+		if again := o.report(t).Signature; !strings.HasSuffix(again, "two runs differ") {
+			t.Errorf("the next recheck would list %q as a second finding", again)
+		}
+	}
+	runScenario(t, "pass", "FAULTLINE_RECHECK="+path).wants(t, `finding 1: unclear: its runs pass, but replays can miss a failure of the kind "determinism"`)
 }

@@ -38,6 +38,9 @@ const (
 	WaitsIn  = " @ "              // precedes the waiting functions of a deadlock or a leak
 	wrongIn  = "; wrong fields: " // precedes the wrong fields, in a findings file
 	HangSite = "hang"             // is the whole site of a hang
+
+	// DifferenceSite is the whole site of nondeterminism. Its message depends on where two runs happen to differ.
+	DifferenceSite = "two runs differ"
 )
 
 // WithoutDetails returns a site without its waiting functions and its wrong fields.

@@ -11,8 +11,11 @@ import (
 
 // Site returns the stored site of a failure of some kind in today's words.
 func Site(kind, site string) string {
-	if kind == "limit" && strings.HasPrefix(site, "the test has not ended ") {
+	switch {
+	case kind == "limit" && strings.HasPrefix(site, "the test has not ended "):
 		return finding.HangSite
+	case kind == "determinism":
+		return finding.DifferenceSite
 	}
 	return site
 }

@@ -12,12 +12,15 @@ import (
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/actions"
 	"github.com/hmdsefi/faultline/internal/finding"
+	"github.com/hmdsefi/faultline/internal/migrate"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/recheck"
 	"github.com/hmdsefi/faultline/internal/runner/accept"
 	"github.com/hmdsefi/faultline/internal/runner/env"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/pins"
 	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/kernel"
 )
 
 // The verdict on a finding is unclear in these cases:
@@ -27,6 +30,7 @@ import (
 //   - An environment variable that the test reads is missing, is new, or has another value.
 //   - The test has lost a step, a check, a promise or a fault that the finding needs (recheck_means.go).
 //   - The test's files have changed, and no run can show whether they still have the check.
+//   - Replays can miss such a failure, as they do if runs differ only between processes.
 //   - The record of the finding lacks the evidence for these checks, or it is from an ordinary test.
 //
 // The files and variables that a test reads are known only if it has ordinary programs.
@@ -79,6 +83,7 @@ func newSuspect(f recheck.Finding, name string) (*suspect, error) {
 		if schedule.Expect == nil {
 			return nil, fmt.Errorf("a schedule of %s has no failure", name)
 		}
+		schedule.Expect.Site = migrate.Site(schedule.Expect.Kind, schedule.Expect.Site)
 		j := job{name: name, expect: schedule.Expect}
 		s.jobs = append(s.jobs, j.near(pins.Nearby{Schedule: schedule, How: "in its recorded run"}))
 	}
@@ -124,6 +129,17 @@ func (s *suspect) sharesDetail(recorded recheck.Run, f *accept.Failed) bool {
 	}
 	message, _, _ := strings.Cut(f.Result.Failure.Message, "\n")
 	return recorded.Message == "" || recorded.Message == message
+}
+
+// isProvable reports whether runs that pass can show a fix. The finding has a run.
+func (s *suspect) isProvable() bool {
+	recorded := s.jobs[0].expect
+	return hasEvidence(&kernel.Failure{Kind: recorded.Kind, Check: recorded.Check})
+}
+
+// hasEvidence reports whether a failure's run shows what a test needs to have that failure. f may be nil.
+func hasEvidence(f *kernel.Failure) bool {
+	return f != nil && (failure.IsRepeatable(f) || failure.IsDataRace(f) || failure.IsTooBusy(f))
 }
 
 // leastRuns is how many runs a finding gets, however slow they are. The budget affords only a few runs with a long outage.
@@ -195,6 +211,8 @@ func (s *Sweep) doubtPasses() {
 		switch {
 		case len(lost) > 0:
 			sus.doubt = "its runs cannot show it, because the test no longer has " + human.List(lost, 3) + "; run the whole test"
+		case !sus.isProvable():
+			sus.doubt = fmt.Sprintf("its runs pass, but replays can miss a failure of the kind %q; run the whole test", sus.jobs[0].expect.Kind)
 		case changes == nil:
 			sus.doubt = "its runs pass, but its record has no evidence for a fix, because an older version of faultline wrote it; run the whole test"
 		default:
@@ -218,6 +236,9 @@ func (s *Sweep) retry(t *testing.T, sus *suspect) {
 		if own.run = s.runner.try(t, own.recipe); own.run.SetupErr != nil {
 			sus.doubt = "its run no longer fits the test: " + own.run.SetupErr.Error()
 			continue
+		}
+		if own.run.Failure == nil && j.expectsDifference() {
+			own.run = s.runner.repeat(t, own.recipe, own.run)
 		}
 		sus.passes++
 		sus.isOfCluster = own.run.System != nil && len(own.run.System.Promises) > 0

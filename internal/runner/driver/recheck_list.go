@@ -52,8 +52,13 @@ func (c *State) newList() recheck.List {
 
 // evidenceOf returns the content of [recheck.EvidenceFile] for the artifact of a failed run, or nil.
 func (c *State) evidenceOf(j report.Job, x *run.Result) []byte {
-	if c.policy.Recheck.Obstacle != "" || !x.IsRepeatable() {
+	if c.policy.Recheck.Obstacle != "" {
 		return nil
+	}
+	list := c.newList()
+	if x.System == nil || !hasEvidence(x.Failure) { // without any record, it would pass for an older artifact
+		list.Program, list.Findings = c.recordProgram(), []recheck.Finding{{}}
+		return list.Encode()
 	}
 	listed := recheck.Finding{Means: c.meansOfFailure(x)}
 	var location finding.Location
@@ -66,7 +71,6 @@ func (c *State) evidenceOf(j report.Job, x *run.Result) []byte {
 		location = j.Heading.Location
 	}
 	listed.Place = location.At.Place
-	list := c.newList()
 	list.Program, list.Findings = c.recordProgram(location), []recheck.Finding{listed}
 	return list.Encode()
 }

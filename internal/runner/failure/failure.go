@@ -92,6 +92,9 @@ func Site(f *kernel.Failure) string {
 	if IsHang(f) {
 		return finding.HangSite
 	}
+	if f.Kind == KindDeterminism {
+		return finding.DifferenceSite
+	}
 	if function := culprit(f); function != "" {
 		return function
 	}

@@ -28,11 +28,8 @@ func StableFunctions(names string) string { return unstable.ReplaceAllString(nam
 // StableSite returns the site of a failure without what an unrelated edit can change.
 func StableSite(f *kernel.Failure) string {
 	site := Site(f)
-	switch f.Kind {
-	case KindUser:
+	if f.Kind == KindUser {
 		return site
-	case KindDeterminism: // its text depends on where two runs happen to differ
-		return "two runs differ"
 	}
 	if _, functions, ok := strings.Cut(site, finding.WaitsIn); ok { // the sentence before them is always the same
 		site = functions

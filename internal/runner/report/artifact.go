@@ -237,7 +237,9 @@ func (rep *Reporter) write(j Job, a, b *artifact.Artifact, x *run.Result, small 
 		_ = w.History(x.System.History.All())
 	}
 	writeState(w, x, wholeState)
-	rep.Contain("recording the program", func() { rep.writeEvidence(w, j, x) })
+	if a.Report.Failure != nil {
+		rep.Contain("recording the program", func() { rep.writeEvidence(w, j, x) })
+	}
 	shown := a
 	if b != nil {
 		b.Report.Replay.Command = rep.Test.Command(env.Prefix + "SCHEDULE=" + filepath.Join(rep.root(), key.Dir(), artifact.MinimalFile))
