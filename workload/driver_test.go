@@ -62,6 +62,27 @@ func TestDifferenceIsToldBesideAnotherFailure(t *testing.T) {
 	}
 }
 
+func TestNondeterminismCannotBeAccepted(t *testing.T) {
+	if os.Getenv("IS_CHILD") != "" {
+		var delay time.Duration
+		faultline.Run(t, faultline.Options{}, func(w *faultline.World) {
+			w.Sim().After(delay, func() {
+				if delay += time.Millisecond; os.Getenv("RUN") == "fails" {
+					w.Fail("planted", "it fails, each time later")
+				}
+			})
+		})
+		return
+	}
+	for _, how := range []string{"passes", "fails"} {
+		output := childOutput("^"+t.Name()+"$", "RUN="+how)
+		wantOutput(t, output, "determinism at ", "finding 1 cannot be accepted")
+		if strings.Contains(output, "--accept") {
+			t.Errorf("if the run %s, the output advises --accept:\n%s", how, output)
+		}
+	}
+}
+
 // The server panics at a large value, which the first run writes. Only some other runs do so, or none.
 func TestPanicInTheFirstRunIsOneFinding(t *testing.T) {
 	if os.Getenv("IS_CHILD") != "" {

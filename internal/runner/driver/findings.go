@@ -224,6 +224,9 @@ func (s *sighting) rank() int {
 	return 1 + s.job.experiment.Aim().Complexity
 }
 
+// staysRed reports whether no accepted entry can cover it. Only a run that has differed has a replay command of its own.
+func (s *sighting) staysRed() bool { return !failure.IsRepeatable(s.failure) || s.job.command != "" }
+
 // heading returns what the report says of the cause.
 func (s *sighting) heading() *report.Heading { return s.Heading(s.failure) }
 
@@ -275,6 +278,7 @@ func putWorstFirst(group []*sighting) {
 func (f *findings) list(groups [][]*sighting) (list []report.Finding) {
 	for _, group := range groups {
 		listed := report.Finding{Heading: *group[0].heading(), Replay: f.replayCommand(group[0].job)}
+		listed.StaysRed = slices.ContainsFunc(group, (*sighting).staysRed)
 		for _, s := range group {
 			listed.Members = f.addMember(listed.Members, s)
 		}
@@ -308,6 +312,7 @@ func (f *findings) tellAll() {
 			f.publish()
 			f.explain(first)
 			f.Summary.Findings[i].Replay = f.replayCommand(first.job) // its second run may have differed
+			f.Summary.Findings[i].StaysRed = slices.ContainsFunc(group, (*sighting).staysRed)
 			f.T.Error(actions.Defuse(f.Summary.Findings[i].Text(i+1, f.textOf(first))))
 			f.Reporter.ShowPanics(f.T)
 		} else if f.Env.OwnSeeds() {

@@ -69,7 +69,8 @@ func (h Heading) harm() string { return cmp.Or(string(h.Damage), "failure") }
 // Finding is an entry in the summary of a test.
 type Finding struct {
 	Heading
-	Replay string // the command
+	Replay   string // the command
+	StaysRed bool   // no accepted entry can cover it
 	// Members has the distinct failures of the finding. The first member is the one that is told.
 	Members []Member
 }

@@ -10,8 +10,10 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/runner/env"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
 	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/kernel"
 )
 
 func shopSummary() *Summary {
@@ -55,8 +57,22 @@ after a fix: faultline recheck DIR
 if a fix must wait: cd /shop && FAULTLINE_BUDGET=1m faultline test --accept -race -run '^TestShop$' .
   add --finding=N to accept only one finding
 `
-	if got := rep.lastScreen(rep.overview(shopSummary()), "DIR/index.html"); got != want {
+	if got := rep.lastScreen(shopSummary(), rep.overview(shopSummary()), "DIR/index.html"); got != want {
 		t.Errorf("got:\n%s\nwant:\n%s", got, want)
+	}
+}
+
+func TestOnlyAcceptableFindingsGetTheAdvice(t *testing.T) {
+	const advice, refusal = "if a fix must wait", "finding 3 cannot be accepted"
+	rep := Reporter{Test: gotest.Test{Name: "TestShop"}}
+	s := shopSummary()
+	s.Failures.Add(CountOf(&kernel.Failure{Kind: failure.KindTimeout, Check: failure.KindTimeout}, "", "seed=1"))
+	if got := rep.LastScreen(s); !strings.Contains(got, advice) || !strings.Contains(got, refusal) || strings.Count(got, "cannot be") != 1 {
+		t.Errorf("beside other findings, a hang ends with:\n%s", got)
+	}
+	s.Findings = nil
+	if got := rep.LastScreen(s); strings.Contains(got, "--accept") || !strings.Contains(got, "finding 1 cannot be accepted") {
+		t.Errorf("a hang ends with:\n%s", got)
 	}
 }
 

@@ -41,7 +41,7 @@ func (rep *Reporter) Publish(t *testing.T, s *Summary, set *env.Settings) {
 		}
 		findings := forReview(all)
 		if len(findings) > 0 {
-			s.Review = &protocol.Review{Screen: rep.lastScreen(all, page), Findings: findings, Headlines: s.headlines()}
+			s.Review = &protocol.Review{Screen: rep.lastScreen(s, all, page), Findings: findings, Headlines: s.headlines()}
 		}
 		// faultline test and faultline sweep have summaries of their own.
 		if job != nil && job.Workspace != "" && !protocol.SweepsReport() && set.Results == "" {

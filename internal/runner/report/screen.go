@@ -10,6 +10,8 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/runner/env"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/kernel"
 )
 
 const (
@@ -19,11 +21,11 @@ const (
 )
 
 // LastScreen returns the summary of a search that is not over yet, and so has no page.
-func (rep *Reporter) LastScreen(s *Summary) string { return rep.lastScreen(rep.overview(s), "") }
+func (rep *Reporter) LastScreen(s *Summary) string { return rep.lastScreen(s, rep.overview(s), "") }
 
 // lastScreen returns the summary of a search that has failed: its findings, what is left to
 // try, and what to do next. page may be empty.
-func (rep *Reporter) lastScreen(all *artifact.Findings, page string) string {
+func (rep *Reporter) lastScreen(s *Summary, all *artifact.Findings, page string) string {
 	lines := []string{"faultline: " + all.Test + ": " + all.Summary}
 	lines = append(lines, findingRows(all.Findings)...)
 	for _, line := range caveats(all) {
@@ -39,14 +41,34 @@ func (rep *Reporter) lastScreen(all *artifact.Findings, page string) string {
 	if all.Recheck != "" {
 		lines = append(lines, "after a fix: "+all.Recheck)
 	}
-	lines = append(lines, "if a fix must wait: "+rep.acceptCommand())
-	if len(all.Findings) > 1 && all.Recheck != "" {
-		lines = append(lines, "  add --finding=N to accept only one finding")
-	}
+	lines = append(lines, rep.adviceOnAccepting(s)...)
 	for i, line := range lines {
 		lines[i] = artifact.Visible(line)
 	}
 	return strings.Join(lines, "\n") + "\n"
+}
+
+// adviceOnAccepting offers --accept only if an entry can cover some finding. It names the findings that no entry covers.
+func (rep *Reporter) adviceOnAccepting(s *Summary) (lines []string) {
+	var staysRed []bool // in the order of the rows
+	for _, f := range s.Findings {
+		staysRed = append(staysRed, f.StaysRed)
+	}
+	for _, c := range s.Failures {
+		staysRed = append(staysRed, !failure.IsRepeatable(&kernel.Failure{Kind: c.Key.Kind, Check: c.Key.Check}))
+	}
+	if slices.Contains(staysRed, false) {
+		lines = append(lines, "if a fix must wait: "+rep.acceptCommand())
+		if len(staysRed) > 1 && s.Recheck != "" {
+			lines = append(lines, "  add --finding=N to accept only one finding")
+		}
+	}
+	for i, isRed := range staysRed {
+		if isRed {
+			lines = append(lines, fmt.Sprintf("finding %d cannot be accepted: go test stays red until you fix it, or skip the test", i+1))
+		}
+	}
+	return lines
 }
 
 // acceptCommand returns the command that repeats the search of a test, and accepts its findings. It works in any directory.
