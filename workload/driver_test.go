@@ -16,6 +16,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/recheck"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/world/startup"
+	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/workload"
 )
 
@@ -258,6 +259,29 @@ func TestChosenFindingLeavesTheOthersRed(t *testing.T) {
 
 	output, told = accepting(t, []int{1}, "BUGS=", artifacts, budget)
 	wantOutput(t, output+told.Covered, "\nPASS\n", "finding 1 of the last report no longer occurs", "no other failure remains")
+}
+
+func TestAcceptedPanicOfEveryRunWarns(t *testing.T) {
+	if os.Getenv("IS_CHILD") != "" {
+		faultline.Run(t, faultline.Options{}, func(w *faultline.World) {
+			s := &store{world: w, agreed: newState(), replies: map[string]reply{}}
+			w.Servers(3, func(n *faultline.Node) kernel.Handler {
+				if os.Getenv("PANICS") == "always" || run.IsSmall(w.Seed()) {
+					panic("planted")
+				}
+				return &front{s, n, (*front).apply}
+			})
+			workload.Add(w, withoutFailover, s.keys())
+		})
+		return
+	}
+	const warning = "every run ended at an accepted failure"
+	for when, want := range map[string]bool{"always": true, "in small seeds": false} {
+		output, told := accepting(t, nil, "PANICS="+when, "FAULTLINE_BUDGET=1ms")
+		if len(told.New) == 0 || strings.Contains(strings.Join(told.Warnings, "\n"), warning) != want {
+			t.Errorf("if it panics %s, the output is:\n%s", when, output)
+		}
+	}
 }
 
 // The user edits both the system and the test, and the test no longer calls Unexpected.

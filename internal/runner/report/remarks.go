@@ -35,9 +35,20 @@ func (s *Summary) Alarms() (texts []string) {
 
 func (s *Summary) alarms() []artifact.Remark {
 	if s.NeedsExamples {
-		return slices.Concat(s.remarksByCause(false), asRemarks(s.UnmetEntries))
+		return slices.Concat(s.remarksByCause(false), s.warningsOfEntries())
 	}
-	return slices.Concat(asRemarks(s.idleParts()), s.remarksByCause(false), s.warningsOfSearches(), asRemarks(s.UnmetEntries))
+	return slices.Concat(asRemarks(s.idleParts()), s.remarksByCause(false), s.warningsOfSearches(), s.warningsOfEntries())
+}
+
+// warningsOfEntries warns of accepted entries that cover nothing, or everything.
+func (s *Summary) warningsOfEntries() []artifact.Remark {
+	warnings := asRemarks(s.UnmetEntries)
+	coversAllRuns := s.Accepted > 0 && s.Accepted >= s.Runs+s.Accounts.Runs()
+	if coversAllRuns && s.Ops.OK == 0 {
+		const text = "every run ended at an accepted failure, so nothing behind that failure was tested; fix it first"
+		warnings = append(warnings, artifact.Remark{Text: text})
+	}
+	return warnings
 }
 
 func (s *Summary) warningsOfSearches() []artifact.Remark {
