@@ -23,6 +23,7 @@ type coverage struct {
 	isLimited    bool          // a written rule limits the length of every fault
 	hasLong      bool          // the rules allow long outages
 	mayStall     bool          // the test expects no takeover
+	isTimed      bool          // FAULTLINE_FOR replaces the budget
 
 	servers       []string
 	probes        int    // that have fired
@@ -115,7 +116,7 @@ func (c *coverage) account() report.Account {
 	}
 	switch {
 	case c.hasEndedEarly():
-		a.BudgetWarnings = []string{"no takeover was tested, because the search has ended before its first failover; raise FAULTLINE_BUDGET"}
+		a.BudgetWarnings = []string{"no takeover was tested, because the search has ended before its first failover; raise " + c.limit()}
 	case c.mayStall:
 	case c.lacksTakeover() && c.isMeantToBeAlone():
 		a.Notes = []string{c.noTakeover()}
@@ -123,6 +124,14 @@ func (c *coverage) account() report.Account {
 		a.Warnings = []string{c.noTakeover()}
 	}
 	return a
+}
+
+// limit names the variable that ends the search.
+func (c *coverage) limit() string {
+	if c.isTimed {
+		return "FAULTLINE_FOR"
+	}
+	return "FAULTLINE_BUDGET"
 }
 
 // result is like "41 of 312 failovers in 66 runs, with outages of up to 14.2s".
@@ -170,7 +179,7 @@ func (c *coverage) noTakeover() string {
 	raise := "raise Options.Duration, or add fault.LongOutages()"
 	switch {
 	case c.hasLong:
-		raise = "raise FAULTLINE_BUDGET for longer outages, or look for a bug in the failover"
+		raise = "raise " + c.limit() + " for longer outages, or look for a bug in the failover"
 	case c.isLimited:
 		raise = "raise Rule.For"
 	}

@@ -3,6 +3,9 @@ package failovers
 import (
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/hmdsefi/faultline/internal/runner/search"
 )
 
 func TestWarningsOfFailoversSayWhatToRaise(t *testing.T) {
@@ -16,6 +19,9 @@ func TestWarningsOfFailoversSayWhatToRaise(t *testing.T) {
 	}
 	c.addBase(&Observation{Takedowns: takedowns}, false)
 	want(c.account().BudgetWarnings, "before its first failover; raise FAULTLINE_BUDGET")
+	timed := newStrategy(search.Settings{For: time.Second}, 0).(*strategy).coverage
+	timed.servers = c.servers
+	want(timed.account().BudgetWarnings, "raise FAULTLINE_FOR")
 	c.addProbe(Case{Victim: "n1"}, &Observation{IsStalled: true})
 	want(c.account().Warnings, "raise FAULTLINE_BUDGET for longer outages")
 }

@@ -76,6 +76,7 @@ func newStrategy(settings search.Settings, first int) search.Foreseeing {
 	}
 	s := &strategy{seeds: settings.Seed, only: settings.Batch, seed: first, needsBase: true}
 	s.round, s.queued = search.FirstRound, map[Situation]bool{}
+	s.coverage.isTimed = settings.For > 0
 	if s.only != nil {
 		s.seed, s.order = *s.only, uint64(*s.only)*ordersPerBatch
 	}
