@@ -261,6 +261,21 @@ func TestChosenFindingLeavesTheOthersRed(t *testing.T) {
 	wantOutput(t, output+told.Covered, "\nPASS\n", "finding 1 of the last report no longer occurs", "no other failure remains")
 }
 
+func TestFailureOfEveryRunEndsTheSearch(t *testing.T) {
+	if os.Getenv("IS_CHILD") != "" {
+		faultline.Run(t, faultline.Options{}, func(w *faultline.World) {
+			serve := func(*front, command) reply { panic("planted") }
+			workload.Add(w, withoutFailover, addFronts(w, serve).keys())
+		})
+		return
+	}
+	output := childOutput("^"+t.Name()+"$", "FAULTLINE_BUDGET=10s")
+	wantOutput(t, output, "because every run ends at this failure")
+	if !regexp.MustCompile(`1 finding in [12]\d\d runs`).MatchString(output) || strings.Contains(output, "larger FAULTLINE_BUDGET") {
+		t.Errorf("the search has gone on:\n%s", output)
+	}
+}
+
 func TestAcceptedPanicOfEveryRunWarns(t *testing.T) {
 	if os.Getenv("IS_CHILD") != "" {
 		faultline.Run(t, faultline.Options{}, func(w *faultline.World) {

@@ -18,7 +18,8 @@ import (
 )
 
 // A run ends at its first failure, so a frequent bug could hide the others. A seed that hits a known finding is therefore
-// repeated without the random faults that the finding needs. A bug that needs no fault still hides what comes after it.
+// repeated without the random faults that the finding needs. A bug that needs no fault still hides what comes after it,
+// and ends the search if every run has it, see futile.go.
 //
 // The search stops at a failure that replays cannot examine: a hang, a limit, a data race, nondeterminism, a call of t.Error or a
 // wrong setup. After the first finding, a run that calls t.Error may count as passed, because the test has failed already.

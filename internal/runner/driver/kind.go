@@ -114,6 +114,7 @@ type Ending struct {
 	Claim      *search.Claim
 	HasFailed  bool // a run has failed the test
 	IsStopped  bool // a failure has ended the search
+	IsFutile   bool // it has done so because every run has it
 	IsLate     bool // the deadline has ended the search
 	IsWhole    bool // this process has had the list of seeds from its start
 	Enumerates bool // this process has had the systematic runs

@@ -263,6 +263,7 @@ func (l *loop) learn(a *attempt) {
 	a.outcome.MayBeAccepted = !l.policy.Accepted.IsEmpty() || protocol.SweepsAccept()
 	a.outcome.IsAccepted = a.outcome.Failed && a.sifted != nil && a.sifted.New == nil && l.Env.OwnSeeds()
 	l.plan.Learn(a.outcome)
+	l.endIfFutile(a)
 }
 
 // find makes runs without reports, up to the first that is wanted. It returns nil if no run is.

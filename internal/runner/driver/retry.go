@@ -46,6 +46,7 @@ func (s *Sweep) retryWithoutKnownFaults(t *testing.T, seed *attempt) *attempt {
 		seed.outcome.Work += owed
 		switch {
 		case a.run.Failure == nil || a.run.SetupErr != nil:
+			s.futility.hasPassed = true
 			return nil
 		case !s.isTold(a):
 			return a

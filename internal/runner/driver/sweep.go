@@ -36,6 +36,7 @@ type Sweep struct {
 	waits    waits
 	standIns standIns
 	unmet    unmetPattern
+	futility futility
 
 	jobs      jobs
 	onlyFinds bool // it looks for one failure, and reports no other
@@ -159,6 +160,7 @@ func (s *Sweep) Run() (unavailable *run.SkipError) {
 		Claim:      l.plan.Claim(),
 		HasFailed:  s.T.Failed(),
 		IsStopped:  l.isOver || s.T.Failed() && gotest.FailsFast(),
+		IsFutile:   s.futility.hasEnded,
 		IsLate:     s.late,
 		IsWhole:    s.jobs.whole,
 		Enumerates: s.jobs.enumerates,

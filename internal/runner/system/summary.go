@@ -20,6 +20,8 @@ func (k *Kind) Summarize(end driver.Ending) {
 	k.Sweep.T.Helper()
 	untried := k.Cutoff()
 	switch {
+	case end.IsFutile:
+		untried = []string{"the search stopped, because every run ends at this failure"}
 	case k.HasOverview && end.IsStopped:
 		untried = []string{"the search stopped at a failure"}
 	case !end.Enumerates:
