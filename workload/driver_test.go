@@ -12,8 +12,11 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
+	"github.com/hmdsefi/faultline/internal/accepted"
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/recheck"
+	"github.com/hmdsefi/faultline/internal/runner/gotest"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/world/startup"
 	"github.com/hmdsefi/faultline/kernel"
@@ -99,7 +102,7 @@ func TestPanicInTheFirstRunIsOneFinding(t *testing.T) {
 		})
 		return
 	}
-	const standIn = "the check has failed in the first run"
+	const standIn = "the first run panics"
 	for _, when := range []string{"later too", "only then"} {
 		output := childOutput("^"+t.Name()+"$", "FAULTLINE_BUDGET=1s", "PANICS="+when)
 		isRed := strings.Contains(output, "--- FAIL: "+t.Name()+" ")
@@ -108,6 +111,43 @@ func TestPanicInTheFirstRunIsOneFinding(t *testing.T) {
 		}
 	}
 }
+
+// An entry for a panic of the first run covers no panic with other words, and none in another function.
+func TestAcceptedPanicOfTheFirstRunHidesNoOther(t *testing.T) {
+	if os.Getenv("IS_CHILD") != "" {
+		words, isElsewhere := os.Getenv("WORDS"), os.Getenv("ELSEWHERE") != ""
+		faultline.Run(t, faultline.Options{}, func(w *faultline.World) {
+			serve := func(f *front, c command) reply {
+				switch {
+				case w.Seed() != startup.FirstSeed || len(c.Value) <= 100:
+				case isElsewhere:
+					panicElsewhere(words)
+				default:
+					panic(words)
+				}
+				return f.apply(c)
+			}
+			workload.Add(w, withoutFailover, addFronts(w, serve).keys())
+		})
+		return
+	}
+	const budget = "FAULTLINE_BUDGET=1ms"
+	_, told := accepting(t, nil, "WORDS=value too large", budget)
+	if len(told.New) != 1 {
+		t.Fatalf("want one entry, got %q", told.New)
+	}
+	t.Chdir(t.TempDir())
+	entry := accepted.Entry{Package: gotest.Find(t.Name()).Package, Test: t.Name(), Class: finding.OfRun, Signature: told.New[0]}
+	if err := os.WriteFile(accepted.FileName, []byte(entry.String()+"\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	pattern, isRed := "^"+t.Name()+"$", "--- FAIL: "+t.Name()+" "
+	wantOutput(t, childOutput(pattern, "WORDS=value too large", budget), "had accepted failures", "\nPASS\n")
+	wantOutput(t, childOutput(pattern, "WORDS=checksum is wrong", budget), isRed, "checksum is wrong")
+	wantOutput(t, childOutput(pattern, "WORDS=value too large", "ELSEWHERE=1", budget), isRed, "panicElsewhere")
+}
+
+func panicElsewhere(words string) { panic(words) }
 
 // The search has prepared its failovers when its first full seed fails.
 func TestStoppedSearchAsksForNoBudget(t *testing.T) {

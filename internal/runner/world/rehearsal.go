@@ -109,8 +109,18 @@ func (r *Rehearsal) end(f *kernel.Failure) {
 // that bug by themselves, with a story.
 func (e *execution) failForRehearsal() {
 	if f := e.rehearsal.failure; f != nil && e.Sim.Failure() == nil {
-		message := "this run passes, but the check has failed in the first run, which has no faults: " + strings.TrimSpace(f.Message+"\n"+f.Stack)
-		e.Sim.Fail(kernel.Failure{Kind: failure.KindFinal, Check: f.Check, Message: message})
+		e.Sim.Fail(kernel.Failure{Kind: failure.KindFinal, Check: f.Check, Message: standInMessage(f)})
 		e.standsInFor = f
 	}
+}
+
+// standInMessage returns the message of such a run. An accepted entry has only its first sentence. So that sentence names the
+// function of a panic, because many panics have the same words.
+func standInMessage(f *kernel.Failure) string {
+	what := "the check has failed in the first run, which has no faults"
+	if f.Kind == kernel.KindPanic {
+		withoutBrackets := strings.NewReplacer("(", "", "*", "", ")", "") // an entry would take their content for a value
+		what = "the first run panics in " + withoutBrackets.Replace(failure.StableSite(f))
+	}
+	return "this run passes, but " + what + ": " + strings.TrimSpace(f.Message+"\n"+f.Stack)
 }
