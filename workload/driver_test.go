@@ -102,12 +102,16 @@ func TestPanicInTheFirstRunIsOneFinding(t *testing.T) {
 		})
 		return
 	}
-	const standIn = "the first run panics"
+	row := regexp.MustCompile(`1  panic  driver_test.go:\d+  n\d panics: planted, (.*)`)
 	for _, when := range []string{"later too", "only then"} {
 		output := childOutput("^"+t.Name()+"$", "FAULTLINE_BUDGET=1s", "PANICS="+when)
 		isRed := strings.Contains(output, "--- FAIL: "+t.Name()+" ")
-		if !isRed || !strings.Contains(output, ": 1 finding in ") || strings.Contains(output, standIn) != (when == "only then") {
+		found := row.FindStringSubmatch(output)
+		if !isRed || !strings.Contains(output, ": 1 finding in ") || found == nil || (found[1] == "in the first run") != (when == "only then") {
 			t.Errorf("if it panics %s, the output is:\n%s", when, output)
+		}
+		if strings.Contains(output, "this run passes") || when == "only then" && strings.Contains(output, "what happened:") {
+			t.Errorf("if it panics %s, the output tells a run that passes:\n%s", when, output)
 		}
 	}
 }

@@ -27,11 +27,13 @@ type evidence struct {
 	faults   []string // see PlacesOfFaults
 	when     string   // see circumstanceOf
 	replaced string   // see [Heading.Replaces]
+
+	firstRun *kernel.Failure // see firstRunsFailure
 }
 
 // keepEvidence remembers a run for the overview. x is the run that its story tells.
 func (rep *Reporter) keepEvidence(j Job, x *run.Result, f *kernel.Failure, saved *Saved) {
-	e := evidence{failure: f, replay: j.ReplayCommand, saved: saved, faults: PlacesOfFaults(x)}
+	e := evidence{failure: f, replay: j.ReplayCommand, saved: saved, faults: PlacesOfFaults(x), firstRun: firstRunsFailure(x, f)}
 	if j.Heading != nil && x.System != nil {
 		e.when, e.replaced = circumstanceOf(j.Heading.Trigger, x.System.Injector), j.Heading.Replaces
 	}
@@ -65,6 +67,13 @@ func circumstanceOf(trigger finding.Trigger, injector *fault.Injector) string {
 
 // addTo completes a finding. cause is zero unless it is of a workload.
 func (e *evidence) addTo(f *artifact.Finding, cause finding.WorkloadCause) {
+	if e.saved.Dir != "" {
+		f.Artifact = filepath.Base(e.saved.Dir)
+	}
+	if e.firstRun != nil { // the run itself says nothing about the bug
+		f.Details, f.Stack, f.Replay = e.firstRun.Message, failure.TrimInternalFrames(e.firstRun.Stack), e.replay
+		return
+	}
 	if open := unanswered(e.saved.exchanges); e.failure.Kind == kernel.KindPanic && len(open) > 0 {
 		f.Title = "during " + human.List(open, 2)
 	}
@@ -84,9 +93,6 @@ func (e *evidence) addTo(f *artifact.Finding, cause finding.WorkloadCause) {
 	f.Fault, f.Replay = strings.Join(e.faults, ", and then "), e.replay
 	f.Stack = failure.TrimInternalFrames(e.failure.Stack)
 	f.Story, f.Steps, f.Exchanges = e.saved.story, e.saved.steps, e.saved.exchanges
-	if e.saved.Dir != "" {
-		f.Artifact = filepath.Base(e.saved.Dir)
-	}
 	f.Title = strings.TrimPrefix(f.Title, f.Harm+": ")
 	if e.when != "" {
 		f.Title += ", " + e.when
