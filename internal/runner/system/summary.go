@@ -125,12 +125,12 @@ func (k *Kind) reportAccepted() {
 	if told.Covered != "" && !s.HasRaceDetector() {
 		told.Covered += "; data races were not checked, which needs -race"
 	}
-	if s.Summary.Accepted > 0 && len(s.Summary.Findings) == 0 {
+	switch {
+	case len(protocol.FindingsToAccept()) > 0 && !s.T.Failed(): // the search has passed over the other findings too
+		told.Covered = k.judgeChoice(len(told.New) > 0)
+	case s.Summary.Accepted > 0 && len(s.Summary.Findings) == 0:
 		s.T.Logf("faultline: %s had only accepted failures, and may have ended early:\n%s",
 			human.Plural(s.Summary.Accepted, "run"), actions.Defuse(strings.Join(slices.Concat(told.Met, told.New), "\n")))
-	}
-	if len(protocol.FindingsToAccept()) > 0 && !s.T.Failed() { // the search has passed over the other findings too
-		told.Covered = k.judgeChoice(len(told.New) > 0)
 	}
 	if err := protocol.ReportToCommand(protocol.Report{Package: s.Test.Package, Sweep: told}); err != nil {
 		s.T.Error("faultline:", err)
