@@ -328,7 +328,7 @@ func TestAcceptedPanicOfEveryRunWarns(t *testing.T) {
 				if os.Getenv("PANICS") == "always" || run.IsSmall(w.Seed()) {
 					panic("planted")
 				}
-				return &front{s, n, (*front).apply}
+				return &front{store: s, node: n, serve: (*front).apply}
 			})
 			workload.Add(w, withoutFailover, s.keys())
 		})
