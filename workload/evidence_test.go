@@ -118,7 +118,7 @@ func (b backend) Receive(_ string, msg any) {
 }
 
 func TestCopiesAreCountedWhereTheValuesAreKept(t *testing.T) {
-	wantStory(t, `gateway confirmed put\(.*\), when it was \w+ \w+ 3 of 3 disks`, func(w *faultline.World) {
+	wantStory(t, `gateway confirmed put\(.*\), when it was \w+ \w+ 3 of 3 disks(?s).*s  gateway responded to`, func(w *faultline.World) {
 		s := &store{world: w, agreed: newState(), replies: map[string]reply{}}
 		called := []*faultline.Node{w.Server("gateway", func(n *faultline.Node) kernel.Handler {
 			return gateway{&front{store: s, node: n, serve: (*front).apply}}

@@ -155,6 +155,7 @@ func (q *inquiry) judgeMissed(v *value) (state string) {
 	received, isReceived := v.latest(server, at, artifact.ValueReceived)
 	fate, role, code := finding.Unobserved, finding.Responds, q.wrong.code
 	switch {
+	case q.disks.showsValues() && !slices.Contains(q.Servers, server): // it only relays the response of some backend
 	case isStored:
 		fate, state = finding.Withheld, "had the value in "+stored.file+", and "
 	case isGone && (gone.kind == artifact.ValueLost || !q.disksHideValues()): // a rewrite may only have compressed it
