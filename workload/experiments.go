@@ -89,11 +89,13 @@ func (r *rehearsal) tryError(o object, node string) (isIdle bool, err error) {
 func (r *rehearsal) learnHabits(s *survey) error {
 	const forBusy, forSilent = 5 * time.Second, time.Minute
 	var turnedAway []*visit
+	refusals := map[place]result{}
 	for gainedAt := r.now(); ; r.client.Sleep(max(time.Second, (r.now()-gainedAt)/2)) {
 		if s.ask(r.names, neverBusy) {
 			gainedAt = r.now()
 		}
 		turnedAway = s.failures()
+		s.noteRefusals(refusals)
 		wait := forBusy
 		if slices.ContainsFunc(turnedAway, func(v *visit) bool { return !v.last.isAnswered }) {
 			wait = forSilent
@@ -106,9 +108,9 @@ func (r *rehearsal) learnHabits(s *survey) error {
 		if response, ok := errors.AsType[unreadable](v.err); ok {
 			return fmt.Errorf("a success cannot be read: %v\n%w\nif such a response is right, write that function yourself", v.last.Operation, response.why)
 		}
-		if v.last.isAnswered {
-			s.manners.usual[habitOf(v.last)] = true
-		}
+	}
+	for _, refusal := range refusals {
+		s.manners.usual[habitOf(refusal)] = true
 	}
 	for _, row := range s.rows {
 		for _, v := range row.served() {
@@ -117,6 +119,25 @@ func (r *rehearsal) learnHabits(s *survey) error {
 	}
 	r.simulator(func() { r.noteSilences(s) })
 	return nil
+}
+
+// place is one part at one server.
+type place struct {
+	row  *row
+	node string
+}
+
+// noteRefusals keeps the latest response for each part that a server does not show. A later timeout does not undo that response.
+func (s *survey) noteRefusals(refusals map[place]result) {
+	for _, row := range s.rows {
+		for node, v := range row.visits {
+			if v.err == nil {
+				delete(refusals, place{row, node})
+			} else if v.last.isAnswered {
+				refusals[place{row, node}] = v.last
+			}
+		}
+	}
 }
 
 func (r *rehearsal) noteSilences(s *survey) {
