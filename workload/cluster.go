@@ -212,6 +212,7 @@ func (c *cluster) setDefaults() {
 	c.parts.Plan.SetDefaultRules(rules)
 	c.parts.Plan.Kinds = func() [][]*kernel.Node { return c.pools }
 	c.parts.Plan.ShardTakeover, c.parts.Plan.ClientPause = c.lessons.topology.shardTakeover, fullSpeed*c.times.tick
+	c.parts.Plan.HasStalled = c.lessons.topology.hasStalled
 	if c.parts.Plan.IsDefault {
 		c.parts.Plan.SetOwnLengths(c.times.faultPhase, c.times.takeover)
 		c.parts.Plan.FirstWrite = c.lessons.start

@@ -8,7 +8,7 @@ import (
 
 // lessons are what the first run has learned about the system. The other runs only read them.
 type lessons struct {
-	start    time.Duration // how long clients wait for their first successful write
+	start    time.Duration // how long clients wait for the first successful write of the slowest piece
 	latency  time.Duration // of a write, on average
 	slowest  time.Duration // of all kinds of call, once the cluster has settled
 	takeover time.Duration // the longest one, while one server is paused

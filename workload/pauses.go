@@ -23,8 +23,16 @@ func (seen recovery) showsShards() bool { return seen.wasUneven && seen.last > 2
 
 // tryPauses pauses each server that has replicas, and then some pairs of servers.
 func (r *rehearsal) tryPauses() {
-	if r.opt.Takeover > 0 && !r.opt.promises(Progress) || r.awaitWrites(nil, r.pauseLimit()).first == 0 {
-		return // an administrative operation may have caused an election, so the first writes may wait too
+	if r.opt.Takeover > 0 && !r.opt.promises(Progress) {
+		return
+	}
+	// An administrative operation may have caused an election, and a shard may still have its first one.
+	seen := r.awaitWrites(nil, r.pauseLimit())
+	if seen.first == 0 {
+		return
+	}
+	if seen.wasUneven {
+		r.lessons.start = max(r.lessons.start, seen.last)
 	}
 	r.simulator(func() { r.pools = r.findPools() })
 	for i, pool := range r.pools {
@@ -78,9 +86,11 @@ func (r *rehearsal) pauseEach(pool []*kernel.Node) (isEachReplaced bool) {
 	for _, victim := range pool {
 		seen := r.pause(r.pauseLimit(), victim)
 		if seen.first == 0 { // the long outages of the search show that
+			t.hasStalled = true
 			return false
 		}
-		isEachReplaced = isEachReplaced && len(seen.stalled) == 0
+		hasStalledPieces := len(seen.stalled) > 0
+		isEachReplaced = isEachReplaced && !hasStalledPieces
 		r.lessons.takeover = max(r.lessons.takeover, seen.first)
 		if seen.showsShards() {
 			r.lessons.takeover, t.shardTakeover = max(r.lessons.takeover, seen.last), max(t.shardTakeover, seen.last)
@@ -90,6 +100,8 @@ func (r *rehearsal) pauseEach(pool []*kernel.Node) (isEachReplaced bool) {
 		if len(stalled) > 0 && r.opt.promises(Progress) && !r.isCopied(stalled[0], victim, pool) {
 			t.hasSoleOwners, t.tolerated = true, 1
 			t.forwards = t.forwards || r.isForwarded(stalled[0], victim)
+		} else if hasStalledPieces {
+			t.hasStalled = true
 		}
 	}
 	return isEachReplaced
@@ -139,10 +151,12 @@ func (r *rehearsal) strike(f func()) {
 	r.client.Sleep(time.Microsecond)
 }
 
-// awaitWrites writes each piece at the servers other than the victims. It gives up at the limit, or sooner if some pieces
-// have long been written.
+// awaitWrites writes each piece at the servers other than the victims. It gives up at the limit. It does so sooner if only some
+// keys are left, because the victims may be their only servers.
 func (r *rehearsal) awaitWrites(victims []*kernel.Node, limit time.Duration) (seen recovery) {
 	seen.stalled = r.pieces()
+	isWritten := map[object]bool{}
+	isOfUnwritten := func(p piece) bool { return !isWritten[p.object] }
 	for began := r.now(); len(seen.stalled) > 0 && r.now()-began < limit; {
 		next := seen.stalled[0]
 		if seen.stalled = seen.stalled[1:]; !r.tryPiece(next, victims, max(shortestPause, (r.now()-began)/16)) {
@@ -151,7 +165,9 @@ func (r *rehearsal) awaitWrites(victims []*kernel.Node, limit time.Duration) (se
 		}
 		seen.last = max(r.now()-began, 1)
 		seen.first = cmp.Or(seen.first, seen.last)
-		limit = min(limit, max(r.stallLimit(), time.Minute+10*seen.last))
+		if isWritten[next.object] = true; len(victims) > 0 && !slices.ContainsFunc(seen.stalled, isOfUnwritten) {
+			limit = min(limit, max(r.stallLimit(), time.Minute+10*seen.last))
+		}
 	}
 	return seen
 }

@@ -151,7 +151,8 @@ func (p *progress) advice() string {
 	if hung := p.outages.hung; len(hung) > 0 {
 		return fmt.Sprintf("the disk of %s hangs, and the other servers must replace it", hung[0])
 	}
-	return "the test promises Progress, which a system with one fixed leader does not have; set Options.Quorum if a write needs more servers"
+	return "the test promises Progress, which a system with one fixed leader does not have; " +
+		"set Options.Quorum if a write needs more servers, or Options.Takeover if a takeover can take longer"
 }
 
 // describeStall returns an error with the last failed write at each server. It returns nil unless clients have lately tried

@@ -2,6 +2,8 @@ package workload_test
 
 import (
 	"fmt"
+	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -189,6 +191,7 @@ func TestLockHidesNoStallOfOtherWorkloads(t *testing.T) {
 }
 
 // The first run must measure the takeover of the lock too, and not only that of the keys.
+// The lock needs longer than the first run would wait for a single key.
 func TestSlowLockBesideKeysIsNoStall(t *testing.T) {
 	wantNoStall(t, func(w *faultline.World) {
 		var lastSeen time.Duration // n1
@@ -196,7 +199,7 @@ func TestSlowLockBesideKeysIsNoStall(t *testing.T) {
 			if f.node.Sim().Node("n1").State() == kernel.Up {
 				lastSeen = f.now()
 			}
-			if away := f.now() - lastSeen; c.Do == "acquire" && away > 0 && away < 50*time.Second {
+			if away := f.now() - lastSeen; c.Do == "acquire" && away > 0 && away < 100*time.Second {
 				return reply{Refusal: "no leader"}
 			}
 			return f.apply(c)
@@ -275,4 +278,60 @@ func TestStoryOfAStuckLock(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestSlowElectionOfOnePieceIsNoStall(t *testing.T) {
+	for name, isLate := range map[string]func(command) bool{
+		"the lock": func(c command) bool { return slices.Contains([]string{"acquire", "release", "holder"}, c.Do) },
+		"one key":  func(c command) bool { return c.Do == "put" && c.Key == "k9" },
+	} {
+		t.Run(name, func(t *testing.T) {
+			wantNoStall(t, func(w *faultline.World) {
+				store := addFronts(w, func(f *front, c command) reply {
+					if isLate(c) && f.now() < 170*time.Second {
+						return reply{Refusal: "no leader"}
+					}
+					return f.apply(c)
+				})
+				workload.Add(w, workload.Options{}, store.workloads("keys", "lock")...)
+				w.Faults(fault.None())
+			})
+		})
+	}
+}
+
+// The puts go on without n1, so no probe of the failovers shows that the lock does not.
+func TestFirstRoundFollowsAStallOfTheFirstRun(t *testing.T) {
+	if os.Getenv("IS_CHILD") != "" {
+		faultline.Run(t, faultline.Options{}, func(w *faultline.World) {
+			workload.Add(w, workload.Options{}, addFronts(w, needingN1("acquire")).workloads("keys", "lock")...)
+			w.Faults(fault.Default().Only(fault.Pause))
+		})
+		return
+	}
+	output := childOutput("^"+t.Name()+"$", "FAULTLINE_KEEP_GOING=0", "FAULTLINE_BUDGET=2s")
+	if !regexp.MustCompile(`--- FAIL: \S+failover\.\d+\.\d_long-pause`).MatchString(output) {
+		t.Errorf("none of the first ten failovers has failed:\n%s", output)
+	}
+}
+
+// The followers redirect each read. In the first run, they fall silent for two minutes after the first round of the survey.
+func TestTimeoutsDoNotHideHowFollowersRefuse(t *testing.T) {
+	wantNoStall(t, func(w *faultline.World) {
+		var silentFrom time.Duration
+		store := addFronts(w, func(f *front, c command) reply {
+			isFirstRun := f.node.Sim().Node("n2").Boot() == 1
+			isRead := isFirstRun && c.Do == "count" && f.node.Name() != "n1"
+			if isRead && silentFrom == 0 {
+				silentFrom = f.now() + time.Second/2
+			}
+			if isRead && f.now() > silentFrom && f.now() < silentFrom+2*time.Minute {
+				return silence
+			}
+			return f.unlessLeader(c, reply{Leader: "n1"})
+		})
+		workload.Add(w, withoutFailover, store.counter())
+		w.Faults(fault.None())
+		w.Script(fault.Fault{Kind: fault.Kill, For: time.Second, Target: fault.Target{Nodes: []string{"n2"}}})
+	})
 }

@@ -20,7 +20,8 @@ type rehearsal struct {
 	first  *world.Rehearsal
 	random *rand.Rand
 	// mistake is the first one that an expectation has found. The later expectations make no calls.
-	mistake error
+	mistake    error
+	hasWritten bool
 }
 
 const (
@@ -143,19 +144,23 @@ func (r *rehearsal) expect(op operation, want string, isRight func(values []stri
 	}
 	op.isRight = isRight
 	problem, advice := "fails at every server", ""
+	hasResponded, unservedFor := false, time.Duration(0)
 	r.mistake = r.await(func(waited time.Duration) error {
 		var last []string
 		for i, node := 0, r.accepting(); i < len(r.names); i, node = i+1, r.after(node) {
 			got := r.call(0, op, node)
 			if got.err == nil && (isRight == nil || isRight(valuesOf(got.Output))) {
-				r.noteSuccess(got.Operation, op.function.isWrite)
+				r.noteSuccess(got.Operation, op.function.isWrite, unservedFor)
 				output = got.Output
 				return nil
 			}
 			if got.Status == history.OK {
-				problem = "does not return " + want
+				problem, hasResponded = "does not return "+want, true
 			}
 			last, advice = append(last, r.describe(got)), cmp.Or(adviceOn(op, got.err), advice)
+		}
+		if !hasResponded {
+			unservedFor = waited
 		}
 		return fmt.Errorf("%s %s; these are its last calls after %v:\n%s%s", op.function.field, problem, waited, strings.Join(last, "\n"), advice)
 	})
@@ -189,10 +194,12 @@ func (r *rehearsal) sampleEachServer(op operation, want any) {
 	}
 }
 
-func (r *rehearsal) noteSuccess(op *history.Operation, isWrite bool) {
-	if isWrite && r.lessons.start == 0 {
-		r.lessons.start = op.Return.Time - r.parts.Plan.Ready
+// noteSuccess takes an operation that all servers had turned away for some time. Each workload may have an election of its own.
+func (r *rehearsal) noteSuccess(op *history.Operation, isWrite bool, unservedFor time.Duration) {
+	if isWrite && !r.hasWritten {
+		r.hasWritten, unservedFor = true, op.Return.Time-r.parts.Plan.Ready
 	}
+	r.lessons.start = max(r.lessons.start, unservedFor)
 }
 
 // describe shows the call that has just ended, with its request and its response.

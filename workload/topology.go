@@ -23,6 +23,8 @@ type topology struct {
 	tolerated int
 	// hasSoleOwners says that some piece is kept by one server alone, while other pieces work without that server.
 	hasSoleOwners bool
+	// hasStalled says that some piece has stopped with one server, although it has no sole owner.
+	hasStalled bool
 	// forwards says that several servers confirm the writes of such a piece, so no client can tell its owner.
 	forwards bool
 	// mayShrink says that the cluster works with one member fewer than it has at first.

@@ -109,6 +109,8 @@ type Cluster struct {
 	HasListedOperations bool
 	// MayStall says that the test expects no takeover.
 	MayStall bool `json:",omitempty"`
+	// HasStalled says that the first run of a workload has seen some writes stop while one server was away.
+	HasStalled bool `json:",omitempty"`
 	// ShardTakeover is how long the slowest shard needs to replace a server. It is 0 unless shards fail over separately.
 	ShardTakeover time.Duration `json:",omitempty"`
 	// ClientPause is the mean time between two operations of a client at full speed. It is 0 if that is not known.

@@ -19,7 +19,7 @@ func (t *Table) withFirstRound(cases []Case) []Case {
 		victim := order[slices.IndexFunc(order, func(server int) bool { return slices.Contains(kind, server) })]
 		ofKinds = append(ofKinds, slices.Concat(t.oneForEachWay(cases, victim), t.startCases(victim)))
 	}
-	first := interleave(ofKinds...)
+	first := slices.Concat(t.stallCases(), interleave(ofKinds...))
 	slices.SortStableFunc(first, func(a, b Case) int { return cmp.Compare(isLong(a), isLong(b)) })
 	for i := range first {
 		first[i].IsFirst = true
@@ -71,6 +71,20 @@ func (t *Table) oneForEachWay(cases []Case, victim int) (picked []Case) {
 		}
 	}
 	return picked
+}
+
+// stallCases keeps each server away for minutes if the first run has seen a stall. A probe can miss the stall of one shard or one
+// workload, and each seed may give that job to another server.
+func (t *Table) stallCases() (cases []Case) {
+	if !t.cluster.HasStalled {
+		return nil
+	}
+	for _, victim := range t.victims() {
+		if long, ok := t.longFormOf(t.untilQuiet(silentFirst(t.takedownsOf(victim))[0], AfterResponse)); ok {
+			cases = append(cases, long)
+		}
+	}
+	return cases
 }
 
 // quickRestart is how long a server is down after a crash in its first start.

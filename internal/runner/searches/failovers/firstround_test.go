@@ -98,6 +98,24 @@ func TestOpeningCountsForItsVictim(t *testing.T) {
 	}
 }
 
+func TestFirstRoundFollowsAKnownStall(t *testing.T) {
+	for hasStalled, want := range map[bool][]string{false: nil, true: {"n1", "n2", "n3"}} {
+		system := cluster(0)
+		long := system.Allowed[1]
+		long.IsLong, long.For = true, fault.Span{Min: time.Minute, Max: time.Minute}
+		system.Allowed, system.HasStalled = append(system.Allowed, long), hasStalled
+		var got []string
+		for _, c := range probedTable(system, time.Second, ms, ms).Cases() {
+			if c.IsFirst && c.Situation.Length == ForMinutes {
+				got = append(got, c.Victim)
+			}
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("the first run has stalled: %t; the first round keeps %v away for minutes, want %v", hasStalled, got, want)
+		}
+	}
+}
+
 // leftAfter searches a cluster whose work grows with the length of a run, and returns what the budget has left.
 func leftAfter(budget time.Duration) search.Rounds {
 	system := coordinated(3)

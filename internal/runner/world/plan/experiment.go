@@ -81,6 +81,7 @@ func (p *Plan) cluster() run.Cluster {
 		Unrestricted: p.Unrestricted,
 		Writes:       p.Writes,
 		MayStall:     p.MayStall,
+		HasStalled:   p.HasStalled,
 		Kinds:        p.machines.ByTraffic(p.Kinds()),
 
 		HasListedOperations: p.HasListedOperations,

@@ -66,6 +66,8 @@ type Plan struct {
 	Writes takeover.Writes
 	// MayStall is [run.Cluster.MayStall].
 	MayStall bool
+	// HasStalled is [run.Cluster.HasStalled].
+	HasStalled bool
 	// Outlast is how long some outages must last, so that a bound on progress can end. It may be 0.
 	Outlast time.Duration
 	// Several is how many servers one more of those outages takes. It may be empty.
