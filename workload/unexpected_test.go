@@ -39,7 +39,7 @@ func TestOtherErrorsAreExpected(t *testing.T) {
 }
 
 func TestUnexpectedErrorNamesItsResponse(t *testing.T) {
-	const says = `faultline: a server responds with an unexpected error: n3 responded to get\(\w+\) with the error internal at .*\(recovery_test.go:\d+\)`
+	const says = `faultline: a server responds with an unexpected error: n3 responded to get\(\w+\) with the error internal at .*\(front_test.go:\d+\)`
 	wantStory(t, says, failsAfterRestart("internal"))
 }
 
