@@ -59,7 +59,7 @@ func (c *cluster) checkProgress() {
 		c.addPacedClient("probe-shards", p.probesDue, p.probeOverdue)
 	}
 	if p.lockShard != nil {
-		c.addPacedClient("probe-lock", p.lockProbesDue, p.probeLock)
+		c.addPacedClient("lock-probe", p.lockProbesDue, p.probeLock)
 	}
 	if slices.ContainsFunc(c.pools, func(pool []*kernel.Node) bool { return c.toleratedOf(pool) > 0 }) {
 		c.parts.Plan.Outlast = c.longestStall()
