@@ -213,6 +213,7 @@ func TestHTTP(t *testing.T) {
 	})
 	checkPlantedOverHTTP(t)
 	t.Run("unexpected status", checkUnexpectedStatus)
+	t.Run("a server called lock", checkServerCalledLock)
 	for name, c := range map[string]struct {
 		wrong workload.Workload
 		want  []string
@@ -254,5 +255,25 @@ func checkUnexpectedStatus(t *testing.T) {
 		strict := workload.HTTP{Unexpected: []int{http.StatusInternalServerError}}
 		workload.Add(w, workload.Options{Without: workload.Persistence | workload.Progress}, strict.Counter("POST /increment", "GET /count"))
 		w.Faults(fault.Default().Only(fault.Kill))
+	})
+}
+
+// checkServerCalledLock has a server whose own clients, such as probe-lock, could share a name with those of the workload.
+func checkServerCalledLock(t *testing.T) {
+	faultline.Run(t, faultline.Options{Seeds: 1}, func(w *faultline.World) {
+		w.GoServer("lock", func(*faultline.Node) {
+			var mu sync.Mutex
+			var held state
+			_ = http.ListenAndServe(":80", http.HandlerFunc(func(out http.ResponseWriter, r *http.Request) {
+				owner, _ := io.ReadAll(r.Body)
+				mu.Lock()
+				defer mu.Unlock()
+				if held.apply(command{Do: r.URL.Path[1:], Value: string(owner)}).Refusal != "" {
+					out.WriteHeader(http.StatusConflict)
+				}
+			}))
+		})
+		workload.Add(w, workload.Options{}, workload.HTTP{}.Lock("POST /acquire", "POST /release", ""))
+		w.Faults(fault.None())
 	})
 }

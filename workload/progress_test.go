@@ -335,13 +335,3 @@ func TestTimeoutsDoNotHideHowFollowersRefuse(t *testing.T) {
 		w.Script(fault.Fault{Kind: fault.Kill, For: time.Second, Target: fault.Target{Nodes: []string{"n2"}}})
 	})
 }
-
-// Each server has a client that is named after it, such as probe-n1.
-func TestServerMayBeCalledLock(t *testing.T) {
-	wantNoStall(t, func(w *faultline.World) {
-		s := &store{world: w, agreed: newState(), replies: map[string]reply{}}
-		w.Server("lock", func(n *faultline.Node) kernel.Handler { return &front{store: s, node: n, serve: (*front).apply} })
-		workload.Add(w, workload.Options{}, s.workloads("lock")...)
-		w.Faults(fault.None())
-	})
-}
