@@ -144,7 +144,7 @@ func (r *rehearsal) expect(op operation, want string, isRight func(values []stri
 	}
 	op.isRight = isRight
 	problem, advice := "fails at every server", ""
-	hasResponded, unservedFor := false, time.Duration(0)
+	isServed, unservedFor := false, time.Duration(0)
 	r.mistake = r.await(func(waited time.Duration) error {
 		var last []string
 		for i, node := 0, r.accepting(); i < len(r.names); i, node = i+1, r.after(node) {
@@ -155,11 +155,11 @@ func (r *rehearsal) expect(op operation, want string, isRight func(values []stri
 				return nil
 			}
 			if got.Status == history.OK {
-				problem, hasResponded = "does not return "+want, true
+				problem, isServed = "does not return "+want, true
 			}
 			last, advice = append(last, r.describe(got)), cmp.Or(adviceOn(op, got.err), advice)
 		}
-		if !hasResponded {
+		if !isServed {
 			unservedFor = waited
 		}
 		return fmt.Errorf("%s %s; these are its last calls after %v:\n%s%s", op.function.field, problem, waited, strings.Join(last, "\n"), advice)
@@ -194,7 +194,8 @@ func (r *rehearsal) sampleEachServer(op operation, want any) {
 	}
 }
 
-// noteSuccess takes an operation that all servers had turned away for some time. Each workload may have an election of its own.
+// noteSuccess takes an operation that has succeeded. unservedFor is how long it had failed at every server, and may be 0.
+// The longest such wait counts as the first election, because each workload may have an election of its own.
 func (r *rehearsal) noteSuccess(op *history.Operation, isWrite bool, unservedFor time.Duration) {
 	if isWrite && !r.hasWritten {
 		r.hasWritten, unservedFor = true, op.Return.Time-r.parts.Plan.Ready
