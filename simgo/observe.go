@@ -11,12 +11,9 @@ import (
 // overlay/_added/runtime/sim_observe.go.
 type observed struct {
 	tasks   []fact.Task
-	waiting map[goroutineKey]*fact.RoundTrip // for their responses
-	relayed map[goroutineKey]Author          // see Process.RelayFor
+	relayed map[goroutineKey]Author // see Process.RelayFor
 
-	// These have begun in the current event.
-	statements []*fact.Statement
-	roundTrips []*fact.RoundTrip
+	statements []*fact.Statement // that have begun in the current event
 }
 
 // goroutineKey identifies a goroutine in a run.
@@ -30,10 +27,9 @@ func runningGoroutine() goroutineKey {
 // setObservers sets the hooks of a run. Without nextRow, the runtime reports no values.
 func (r *Runtime) setObservers() {
 	door.beginStatement, door.endStatement = r.beginStatement, r.endStatement
-	door.openRows, door.nextRow, door.endRoundTrip, borrowHook, responseHook = nil, nil, nil, nil, nil
+	door.openRows, door.nextRow, borrowHook, responseHook = nil, nil, nil, nil
 	if r.isTraced {
-		door.openRows, door.nextRow, door.endRoundTrip = r.openRows, r.nextRow, r.endRoundTrip
-		r.observed.waiting = map[goroutineKey]*fact.RoundTrip{}
+		door.openRows, door.nextRow = r.openRows, r.nextRow
 		r.observed.relayed = map[goroutineKey]Author{}
 	}
 }
@@ -116,42 +112,21 @@ func (r *Runtime) endCall(call *fact.Call, err error) {
 	}
 }
 
-// NoteRoundTrip tells a full trace that the running goroutine sends an HTTPS request.
-func (p *Process) NoteRoundTrip(peer *kernel.Node, request string) {
-	if o := &p.runtime.observed; p.runtime.isTraced {
-		trip := &fact.RoundTrip{Call: p.describeCall(p.currentCode()), Peer: peer.Name(), Text: request}
-		o.roundTrips, o.waiting[runningGoroutine()] = append(o.roundTrips, trip), trip
-	}
-}
-
-func (r *Runtime) endRoundTrip(status string, err error) {
-	key := runningGoroutine()
-	if trip := r.observed.waiting[key]; trip != nil {
-		trip.Status = status
-		r.endCall(&trip.Call, err)
-		delete(r.observed.waiting, key)
-	}
-}
-
-// recordCalls adds the calls of an event to the record of its turns.
+// recordCalls adds the statements of an event to the record of its turns. It reads them after the run, when their results are known.
 func (r *Runtime) recordCalls(hasRecord bool) {
-	if o := &r.observed; hasRecord && r.isTraced {
-		addLater(r.sim, fact.Statements, o.statements, func(s *fact.Statement) bool { return s.Session == 0 })
-		addLater(r.sim, fact.RoundTrips, o.roundTrips, func(*fact.RoundTrip) bool { return false })
-		o.statements, o.roundTrips = nil, nil
-	}
-}
-
-// addLater adds a list of calls to the last record. It reads them after the run, when their results are known.
-func addLater[T any](sim *kernel.Sim, key fact.Key[[]T], calls []*T, isVoid func(*T) bool) {
-	if calls = slices.DeleteFunc(calls, isVoid); len(calls) == 0 {
+	if !hasRecord || !r.isTraced {
 		return
 	}
-	sim.AnnotateLater(string(key), func() string {
-		var list []T
-		for _, call := range slices.DeleteFunc(calls, isVoid) {
-			list = append(list, *call)
+	isVoid := func(s *fact.Statement) bool { return s.Session == 0 }
+	statements := slices.DeleteFunc(r.observed.statements, isVoid)
+	if r.observed.statements = nil; len(statements) == 0 {
+		return
+	}
+	r.sim.AnnotateLater(string(fact.Statements), func() string {
+		var list []fact.Statement
+		for _, s := range slices.DeleteFunc(statements, isVoid) {
+			list = append(list, *s)
 		}
-		return key.Attr(list).Text
+		return fact.Statements.Attr(list).Text
 	})
 }

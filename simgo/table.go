@@ -23,7 +23,6 @@ type table struct {
 	endStatement   func(err error)
 	openRows       func() (query any)
 	nextRow        func(query any, columns, values []string, err error)
-	endRoundTrip   func(status string, err error)
 
 	// Processes.
 	newProcess     func(stalls []stall) (process uint32)
@@ -485,4 +484,4 @@ type who struct {
 	ordinal uint32  // in its process, from 1
 }
 
-const tableVersion uint64 = 0xe6dde9657e6d3fee
+const tableVersion uint64 = 0x7d45ee18d3f0ff9e

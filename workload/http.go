@@ -2,6 +2,7 @@ package workload
 
 import (
 	"cmp"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"maps"
@@ -29,8 +30,11 @@ import (
 // whatever stands in that place is the value, and a success without that place fails the run. If the first run cannot tell, as for
 // values in base64, it stops the test. Replace that function of the returned workload.
 type HTTP struct {
-	// Port is the port of every server. 0 means 80.
+	// Port is the port of every server. 0 means 80, or 443 with TLS.
 	Port int
+	// TLS makes the requests use HTTPS, unless it is nil. For a certificate that the system makes while it runs, set
+	// GetClientCertificate. For a server whose authority is not known before the run, set InsecureSkipVerify.
+	TLS *tls.Config
 	// Refusals are the statuses that promise that the request has had no effect, such as 421.
 	Refusals []int
 	// Unexpected are the statuses that fail the run, whatever the faults are, such as 500. See the function [Unexpected].
@@ -41,6 +45,9 @@ type HTTP struct {
 	// Header is added to every request. A header with a placeholder, such as "Last-Event-ID: {after}", is added only to the requests
 	// that can have that placeholder. Without a Content-Type, a body that is a JSON object gets application/json.
 	Header http.Header
+	// BeforeSend can change each request just before it is sent, such as to add a token or a signature. r.GetBody returns
+	// a copy of the body. After an error the request is not sent, and counts as refused. It may be nil.
+	BeforeSend func(c Call, r *http.Request) error
 }
 
 func isNoError(status int) bool { return status < 300 || status > 599 }

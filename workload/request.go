@@ -2,6 +2,7 @@ package workload
 
 import (
 	"cmp"
+	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -67,7 +68,7 @@ func (r request) has(text string) bool {
 // send fills in the placeholders, and sends the request.
 func (r request) send(c Call, values ...string) *exchange {
 	r = r.fill(c, values...)
-	x := &exchange{method: r.method, url: "http://" + net.JoinHostPort(c.Node, strconv.Itoa(cmp.Or(r.Port, 80))) + r.path, requestBody: r.body}
+	x := &exchange{method: r.method, url: r.origin(c.Node) + r.path, requestBody: r.body}
 	if c.test == nil || c.Client.Proc != nil {
 		x.err = Refused(errCallbacks)
 		return x
@@ -77,6 +78,15 @@ func (r request) send(c Call, values ...string) *exchange {
 		*c.request.Exchange = x
 	}
 	return x
+}
+
+// origin returns the scheme, the host and the port of a server.
+func (h HTTP) origin(node string) string {
+	scheme, port := "http://", 80
+	if h.TLS != nil {
+		scheme, port = "https://", 443
+	}
+	return scheme + net.JoinHostPort(node, strconv.Itoa(cmp.Or(h.Port, port)))
 }
 
 // sendAnonymous is like send for a write that has no unique value. A server can recognize its repeat only by its ID.
@@ -112,8 +122,21 @@ func (x *exchange) failureOfDelete(c Call) error {
 	return x.failure(http.StatusNotFound)
 }
 
-// transportKey is the key of the transport among the connections of a client.
-type transportKey struct{}
+// transportKey is the key of a transport among the connections of a client. Each identity has connections of its own.
+type transportKey struct{ config *tls.Config }
+
+// transportFor returns the transport that sends a request.
+func (r request) transportFor(c Call, req *http.Request) *http.Transport {
+	key := transportKey{r.TLS}
+	kept, isKept := c.request.Connections.Load(key)
+	if !isKept {
+		kept, _ = c.request.Connections.LoadOrStore(key, &http.Transport{TLSClientConfig: r.TLS.Clone()})
+	}
+	if !r.isRead && isRepeatable(req) { // net/http would send it again if an old connection broke
+		return &http.Transport{DisableKeepAlives: true, TLSClientConfig: r.TLS.Clone()}
+	}
+	return kept.(*http.Transport)
+}
 
 func (r request) roundTrip(c Call, x *exchange) error {
 	req, err := http.NewRequestWithContext(c, r.method, x.url, strings.NewReader(r.body))
@@ -125,15 +148,12 @@ func (r request) roundTrip(c Call, x *exchange) error {
 	}
 	maps.Copy(req.Header, r.header)
 	req.Host = cmp.Or(req.Header.Get("Host"), req.Host) // net/http ignores that header
-	kept, isKept := c.request.Connections.Load(transportKey{})
-	if !isKept {
-		kept, _ = c.request.Connections.LoadOrStore(transportKey{}, new(http.Transport))
+	if r.BeforeSend != nil {
+		if err := r.BeforeSend(c, req); err != nil {
+			return Refused(fmt.Errorf("HTTP.BeforeSend: %w", err))
+		}
 	}
-	transport := kept.(*http.Transport)
-	if !r.isRead && isRepeatable(req) { // net/http would send it again if an old connection broke
-		transport = &http.Transport{DisableKeepAlives: true}
-	}
-	resp, err := transport.RoundTrip(req)
+	resp, err := r.transportFor(c, req).RoundTrip(req)
 	if ops.IsDialError(err) {
 		return Refused(err)
 	} else if err != nil {

@@ -158,6 +158,7 @@ func (c call) accept() (int, syscall.Errno) {
 	}
 	accepted := s.process.newSocket(proto, s.domain, s.kind|flags, s.number, maps.Clone(s.options))
 	accepted.ReadTimeout, accepted.WriteTimeout = s.ReadTimeout, s.WriteTimeout
+	accepted.isAccepted = true
 	from, _ := proto.remote()
 	accepted.put(from, c.Pointer(1), linux.Arg[uint32](c.Call, 2))
 	return c.Install(&accepted.Description, flags), 0

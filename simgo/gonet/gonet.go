@@ -77,7 +77,7 @@ func Install(sim *kernel.Sim, streams *stream.Streams) (*Net, error) {
 	}
 	n := newNet(sim, streams)
 	lookupHook, reasonHook = n.lookup, reason // the standard library asks this network now
-	roundTripHook, serveHook = announceRoundTrip, newTask
+	roundTripHook, serveHook, encryptHook = announceRoundTrip, newTask, n.noteEncrypted
 	return n, nil
 }
 
@@ -113,6 +113,7 @@ type process struct {
 
 	handed  map[innerCall]handedWork           // until the other end takes it over
 	clients map[netip.AddrPort]fact.Connection // that it has accepted, in a run with a full trace
+	authors authors
 }
 
 // processOf returns the sockets of a process.

@@ -3,7 +3,6 @@
 package gonet
 
 import (
-	"cmp"
 	"net/netip"
 	_ "unsafe" // for go:linkname
 
@@ -15,14 +14,25 @@ import (
 
 //go:linkname roundTripHook runtime.simRoundTripHook
 //faultline:allow package-var net/http has no other way to the run
-var roundTripHook func(hostAndPort, method, path string, isTLS, isFramed bool) (status, cutAfter int)
+var roundTripHook func(hostAndPort, method, path string, isFramed bool) (status, cutAfter int)
 
 //go:linkname serveHook runtime.simServeHook
 //faultline:allow package-var net/http has no other way to the run
 var serveHook func(client, method, target string) (task uint32)
 
+//go:linkname encryptHook runtime.simEncryptHook
+//faultline:allow package-var crypto/tls has no other way to the run
+var encryptHook func(record, plain []byte)
+
+// noteEncrypted takes a record of package crypto/tls.
+func (n *Net) noteEncrypted(record, plain []byte) {
+	if n.isFor(simgo.Current()) {
+		n.streams.NoteEncrypted(record, plain)
+	}
+}
+
 // announceRoundTrip announces a request of package net/http. It returns what a fault does to the request.
-func announceRoundTrip(hostAndPort, method, path string, isTLS, isFramed bool) (status, cutAfter int) {
+func announceRoundTrip(hostAndPort, method, path string, isFramed bool) (status, cutAfter int) {
 	p := linux.Enter()
 	defer p.Leave()
 	n, ok := p.System.Network.(*Net)
@@ -32,9 +42,6 @@ func announceRoundTrip(hostAndPort, method, path string, isTLS, isFramed bool) (
 	call := &kernel.Call{Peer: n.peerAt(p.Node, hostAndPort), Endpoint: method + " " + path, IsFramed: isFramed}
 	if call.Peer == nil || call.Peer == p.Node {
 		return 0, 0
-	}
-	if isTLS {
-		p.Program().NoteRoundTrip(call.Peer, cmp.Or(method, "GET")+" "+cmp.Or(path, "/"))
 	}
 	if n.sim.WatchesCalls() {
 		call.Code = p.Program().CallSite(true)

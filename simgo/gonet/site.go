@@ -83,7 +83,9 @@ func (d *dialog) beforeWrite(b []byte) {
 	if d.isOff() || !d.socket.conn.Writable() {
 		return
 	}
+	author, isWriter := d.socket.socket.authorOf(b)
 	if d.peer == nil {
+		d.noteInnerAuthor(author)
 		d.handOver(d.op)
 		return
 	}
@@ -92,6 +94,9 @@ func (d *dialog) beforeWrite(b []byte) {
 	code := d.process().Program().CodeOf(work)
 	isSending := d.last != nil && d.last.Sent.Bytes > 0 && d.last.Received.Bytes == 0
 	continues := isSending && (d.wasShort || !work.IsUsers() && code != d.last.Code)
+	if !continues || !isWriter {
+		d.socket.conn.SetAuthor(author)
+	}
 	if !continues {
 		d.announce(d.op, code)
 	}
@@ -113,7 +118,7 @@ func (d *dialog) read(b []byte) {
 	if d.isOff() {
 		return
 	}
-	if d.peer == nil {
+	if d.noteSource(b); d.peer == nil {
 		d.takeOver(d.otherOp())
 		return
 	}

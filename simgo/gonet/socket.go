@@ -43,6 +43,8 @@ type socket struct {
 	number  int // of the protocol
 	stat    syscall.Stat_t
 	options map[option]int
+
+	isAccepted bool // it comes from a listener
 }
 
 const socketFlags = syscall.SOCK_NONBLOCK | syscall.SOCK_CLOEXEC

@@ -8,6 +8,7 @@ import (
 	"syscall"
 
 	"github.com/hmdsefi/faultline/simgo/internal/linux"
+	"github.com/hmdsefi/faultline/simnet/stream"
 )
 
 // unixSocket is a Unix socket. It leads to another one of the same process, and what is sent is
@@ -27,6 +28,7 @@ type unixSocket struct {
 	muted   bool // it sends no more
 	reset   bool // the other end was closed with unread bytes
 	closed  bool
+	author  *stream.Author // of the latest bytes in the queue; may be nil
 }
 
 // unixName is the file of a socket, or its abstract name.
@@ -164,7 +166,7 @@ func (u *unixSocket) accept() (protocol, syscall.Errno) {
 
 func (u *unixSocket) send(c *linux.Call, b []byte, to address) (_ int, errno syscall.Errno) {
 	c.Pace()
-	peer, stream, limit := u.peer, u.kind == syscall.SOCK_STREAM, u.socket.buffer(sendBuffer)
+	peer, isStream, limit := u.peer, u.kind == syscall.SOCK_STREAM, u.socket.buffer(sendBuffer)
 	if to.isSet() && u.kind == syscall.SOCK_DGRAM {
 		if peer, errno = u.find(c, to); errno != 0 {
 			return 0, errno
@@ -173,21 +175,22 @@ func (u *unixSocket) send(c *linux.Call, b []byte, to address) (_ int, errno sys
 	switch {
 	case peer == nil:
 		return 0, syscall.ENOTCONN
-	case u.reset && !stream:
+	case u.reset && !isStream:
 		return 0, u.failure()
 	case peer.closed && u.kind == syscall.SOCK_DGRAM:
 		return 0, syscall.ECONNREFUSED
 	case u.muted || peer.closed || peer.ended:
 		return 0, syscall.EPIPE
-	case !stream && len(b) > limit:
+	case !isStream && len(b) > limit:
 		return 0, syscall.EMSGSIZE
-	case stream && len(b) == 0:
+	case isStream && len(b) == 0:
 		return 0, 0
 	case peer.size >= limit:
 		return 0, peer.block(u)
-	case stream:
+	case isStream:
 		b = b[:min(len(b), limit-peer.size)]
 	}
+	peer.author, _ = u.socket.authorOf(b)
 	peer.queue = append(peer.queue, datagram{address{path: u.path}, append([]byte(nil), b...)})
 	peer.size += len(b)
 	peer.notify(linux.In)
@@ -216,6 +219,9 @@ func (u *unixSocket) receive(c *linux.Call, b []byte, peek bool) (n, whole int, 
 	}
 	if !peek {
 		u.discard(whole)
+	}
+	if u.socket.process.findsAuthors() {
+		u.socket.noteRead(b[:n], u.author)
 	}
 	return n, whole, from, 0
 }

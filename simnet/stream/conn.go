@@ -34,7 +34,8 @@ type Conn struct {
 	err     Error
 	closed  bool // by its program: nobody reads any more
 	ready   func()
-	caller  *kernel.Code // see SetCaller
+	author  *Author // see SetAuthor; may be nil
+	hasTLS  bool    // observers have seen a record of it
 	dialed  func(c *Conn, err error)
 	waiters []*kernel.Signal
 	noticed bool   // an event that wakes the program is queued
@@ -131,7 +132,7 @@ func (c *Conn) Read(b []byte) (int, error) {
 	case len(c.in.bytes) > 0 && (c.err == 0 || c.host.linux):
 		n := c.short("read", min(len(b), len(c.in.bytes)))
 		copy(b, c.in.bytes[:n])
-		c.tap(b[:n], Read)
+		c.observe(b[:n], Read)
 		c.in.bytes = drop(c.in.bytes, n)
 		if c.in.shut && c.err == 0 && c.window() >= uint64(min(c.host.streams.cfg.Segment, c.receiveBuffer()/2)) {
 			c.acknowledge()
@@ -168,8 +169,7 @@ func (c *Conn) Write(b []byte) (int, error) {
 	}
 	n := c.short("write", min(len(b), room))
 	sent := takeFrom(c.mishap.sendLimit, n)
-	c.noteSent(b[:sent])
-	c.tap(b[:sent], Written)
+	c.observe(b[:sent], Written)
 	if n > cap(c.out.bytes)-len(c.out.bytes) {
 		c.out.bytes = slices.Grow(c.out.bytes, max(n, len(c.out.bytes), minSendMemory))
 	}

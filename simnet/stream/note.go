@@ -32,7 +32,7 @@ func (c *Conn) ID() fact.Connection {
 
 // SetCaller says which code makes the next writes, for the facts of the trace.
 func (c *Conn) SetCaller(code *kernel.Code) {
-	if c.caller = code; c.reader == nil {
+	if c.reader == nil {
 		return
 	}
 	c.reader.lines = nil

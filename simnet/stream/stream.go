@@ -54,8 +54,10 @@ type Streams struct {
 	hosts []*Host
 	of    map[string]*Host
 
-	records records
-	tap     func(Transfer) // may be nil
+	records  records
+	isTraced bool           // the run has a full trace
+	tap      func(Transfer) // may be nil
+	plain    *plainTexts    // nil until a record is observed
 }
 
 // New returns the streams of a network. The error names a field of cfg that is
@@ -86,6 +88,7 @@ func (s *Streams) Attach(port *simnet.Port) (*Host, error) {
 	port.Node().Watch(h)
 	if len(s.hosts) == 0 {
 		s.records.init(port.Node().Sim())
+		s.isTraced = port.Node().Sim().Level() == kernel.LevelFull
 	}
 	s.hosts = append(s.hosts, h)
 	s.of[port.Name()] = h

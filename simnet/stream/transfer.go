@@ -264,8 +264,7 @@ func (c *Conn) join(s *segment) {
 	in := &c.in
 	if behind := in.next - s.Seq; behind < uint64(len(s.Data)) {
 		n := min(uint64(len(s.Data))-behind, c.window())
-		c.noteReceived(s.Data[behind : behind+n])
-		c.tap(s.Data[behind:behind+n], Arrived)
+		c.observe(s.Data[behind:behind+n], Arrived)
 		in.bytes = append(in.bytes, s.Data[behind:behind+n]...)
 		in.next += n
 		if behind+n < uint64(len(s.Data)) {

@@ -7,6 +7,7 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simdisk"
+	"github.com/hmdsefi/faultline/simgo"
 )
 
 // disks is what a [Follower] knows of the disks.
@@ -127,6 +128,9 @@ func (f *Follower) watchDisks() {
 		}
 		if d.callers[site.Node] = site.Call.Code; site.Op == simdisk.Stat.String() {
 			d.files.note(simdisk.Op{Kind: simdisk.Stat, Path: site.Name})
+		}
+		if p := simgo.Current(); p != nil && p.Position().IsStart { // the library's own line says more
+			d.callers[site.Node] = callers()
 		}
 	})
 	for _, volume := range f.machines.Disks.Volumes() {

@@ -9,6 +9,7 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simdisk"
 	"github.com/hmdsefi/faultline/simnet"
+	"github.com/hmdsefi/faultline/simnet/stream"
 )
 
 func TestSlowSubscriberGetsTheLineOfItsValue(t *testing.T) {
@@ -20,7 +21,7 @@ func TestSlowSubscriberGetsTheLineOfItsValue(t *testing.T) {
 	f.add(&run.Violation{Witness: &delivery})
 	for i, value := range []string{"w0-c0-1z", "w0-c0-2z", "w0-c0-3z"} {
 		code := &kernel.Code{Stack: []kernel.Frame{{File: "watch.go", Line: i + 1}}, IsUsers: true}
-		f.noteSend(channel{from: "n1", to: "subscriber"}, []byte(value), code)
+		f.noteSend(channel{from: "n1", to: "subscriber"}, []byte(value), stream.Author{Code: code})
 	}
 	if r, _ := f.wire.responseTo(&delivery); placeOf(r.code) != "watch.go:2" {
 		t.Errorf("the line is %q", placeOf(r.code))

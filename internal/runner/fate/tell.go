@@ -174,7 +174,7 @@ func (q *inquiry) noteBlindSpots() {
 		return
 	}
 	if !q.wire.showsValues && len(q.Servers) > 1 {
-		note("no value shows in the messages between the servers; they send none, or TLS, compression or another encoding hides it")
+		note("no value shows in the messages between the servers; they send none, or encryption, compression or another encoding hides it")
 	} else if q.wire.hidesValues {
 		note("only some values show in the messages between the servers; compression or another encoding hides the others")
 	}

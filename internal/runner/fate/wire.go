@@ -55,6 +55,8 @@ type send struct {
 	code    *kernel.Code // may be nil
 	payload string       // the end of the bytes, without an HTTP header
 	heard   moment       // when the server had last read from another server
+
+	copyOf fact.Connection // see [stream.Author]
 }
 
 // read is a read of a node from the network.
@@ -85,7 +87,7 @@ func (f *Follower) noteTransfer(t stream.Transfer) {
 	case t.Movement == stream.Written && isClient:
 		f.noteRequest(out, t.Data)
 	case t.Movement == stream.Written && t.Node != t.Peer:
-		f.noteSend(out, t.Data, t.Code)
+		f.noteSend(out, t.Data, t.Author)
 	case t.Movement == stream.Arrived && !isClient && t.Node != t.Peer:
 		at, has := f.now().atLatest(t.Node, "net/deliver"), f.wire.arrived.add(in, t.Data)
 		f.wire.deliveries[in] = at
@@ -125,7 +127,7 @@ func (f *Follower) noteMessage(n *kernel.Node, op simnet.Operation, when simnet.
 		return
 	}
 	if data := appendTexts(nil, reflect.ValueOf(m.Content), 0); op == simnet.Sending {
-		f.noteSend(c, data, nil)
+		f.noteSend(c, data, stream.Author{})
 	} else {
 		f.noteReceipt(c, func(v *value) bool { return v.isIn(data) })
 	}
@@ -156,8 +158,9 @@ func (f *Follower) noteRead(c channel) {
 	}
 }
 
-// noteSend notes that a server sends some bytes. code is nil if the sender runs on the simulator's stack.
-func (f *Follower) noteSend(c channel, data []byte, code *kernel.Code) {
+// noteSend notes that a server sends some bytes. The author has no code if the sender runs on the simulator's stack.
+func (f *Follower) noteSend(c channel, data []byte, author stream.Author) {
+	code := author.Code
 	f.noteNeighborsUse(c.from, data)
 	f.noteService(c.from)
 	isWanted, hasValue, feeds := f.isAwaited(""), false, f.feedsWith(c, data)
@@ -183,7 +186,7 @@ func (f *Follower) noteSend(c channel, data []byte, code *kernel.Code) {
 		data = body
 	}
 	payload := string(data[max(len(data)-tailSize, 0):])
-	f.wire.sends = append(f.wire.sends, send{f.sending(c), c, code, payload, f.wire.heard[c.from]})
+	f.wire.sends = append(f.wire.sends, send{f.sending(c), c, code, payload, f.wire.heard[c.from], author.CopyOf})
 }
 
 // noteReceipt notes that a server reads some bytes or a message.
@@ -343,9 +346,12 @@ func (w *wire) likelihood(s send, call *run.Call) []int {
 	return []int{score(w.hasCarried(s, call)), score(s.from == call.Node), w.lastRead(s, call.Return.Event), score(isUsers(s.code)), s.order}
 }
 
-// relays reports whether a response repeats the response of another server, which the same function has asked for.
+// relays reports whether a response repeats the response of another server, which it copies, or which the same function has asked for.
 func (r send) relays(original send, all []send) bool {
 	isAnswer := original.to == r.from && original.connection.Dialer == r.from
+	if isAnswer && original.order < r.order && original.connection == r.copyOf {
+		return true
+	}
 	if !isAnswer || original.order > r.order || original.payload != r.payload {
 		return false
 	}

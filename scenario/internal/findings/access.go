@@ -115,10 +115,6 @@ func accessesOf(records iter.Seq[kernel.Record]) (all accesses) {
 				all = append(all, access{by: actorOf(r.Node, packet.For, packet.Writer), isGoodAnswer: true})
 			}
 		}
-		trips, _ := fact.RoundTrips.Of(&r)
-		for _, trip := range trips {
-			all = append(all, access{by: actorOf(trip.Node, trip.For, trip.By), lines: trip.Lines})
-		}
 		if uses, ok := fact.Uses.Of(&r); ok {
 			via, _ := fact.Via.Of(&r)
 			number, _ := r.Get("transaction")

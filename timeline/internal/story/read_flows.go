@@ -266,8 +266,7 @@ func (cur *cursor) flowOf(node string, t fact.Task) *flow {
 	isRelayed := t.Connection.Dialer == node // a published port hides the client's connection
 	var request *entry
 	for _, e := range slices.Backward(cur.pending) {
-		isUnknown := e.connection == fact.Connection{} // as with HTTPS
-		mayCarry := e.connection == t.Connection || isUnknown || isRelayed && e.arrived
+		mayCarry := e.connection == t.Connection || isRelayed && e.arrived
 		fits := mayCarry && !e.hasTask && e.To == phrase.Shown(node) && strings.HasPrefix(e.Text, endpoint)
 		if fits && (request == nil || isRelayed && e.flow == cur.now.flow) {
 			request = e

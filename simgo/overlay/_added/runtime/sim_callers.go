@@ -8,6 +8,9 @@ import (
 // A call belongs to the user's lines that have made it. Libraries such as net/http and gRPC do their I/O on
 // goroutines of their own, whose stacks have no such line. So a goroutine hands its callers to each goroutine that it
 // starts, or that it wakes through a channel or a Cond.
+//
+// The line that starts a library, such as a call of Serve, is handed on in the same way, and for the rest of the run. It has
+// made none of the library's calls. So the callers also say whether their line has started a goroutine.
 
 // simCallers has the distinct return addresses in the user's code, innermost first. Package simgo has a copy.
 type simCallers = [12]uintptr
@@ -74,7 +77,12 @@ frames:
 
 // simNoteCallers returns the callers that the running goroutine works for. If its stack has lines of the user, it
 // works for those from now on.
-func simNoteCallers() simCallers {
+func simNoteCallers() simCallers { return simNote(false) }
+
+// simNoteGoStatement is simNoteCallers for a goroutine that starts another one.
+func simNoteGoStatement() simCallers { return simNote(true) }
+
+func simNote(startsGoroutine bool) simCallers {
 	if !simFollowsCallers || !simAsksSystem() {
 		return simCallers{}
 	}
@@ -84,6 +92,10 @@ func simNoteCallers() simCallers {
 	}
 	if own, _ := simOwnCallers(); own[0] != 0 {
 		gp.sim.callers, gp.sim.lastOwn = own, own
+		gp.sim.worksForStart, gp.sim.goLine = startsGoroutine || own[0] == gp.sim.goLine, 0
+		if gp.sim.worksForStart {
+			gp.sim.goLine = own[0]
+		}
 	}
 	return gp.sim.callers
 }
@@ -96,17 +108,23 @@ func simUsersLine() uintptr {
 	return getg().sim.callers[0]
 }
 
-// simJob says on whose behalf a message is written. Package net/http has a copy.
+// simJob says on whose behalf a message is written. Package net/http and its HTTP/2 have copies.
 type simJob struct {
 	callers   simCallers
 	goroutine simWho
 	task      uint32
+	isOfStart bool
 }
 
 // simNewJob returns the job of a message that the running goroutine has made.
 //
 //go:linkname simNewJob
-func simNewJob() simJob { return simJob{simNoteCallers(), getg().simWho(), getg().sim.task} }
+func simNewJob() simJob {
+	gp := getg()
+	gp.sim.goLine = 0 // this line makes a message, even if it has also started the goroutines of a connection
+	callers := simNoteCallers()
+	return simJob{callers, gp.simWho(), gp.sim.task, gp.sim.worksForStart}
+}
 
 // simWorkFor makes the running goroutine work for the author of a job.
 //
@@ -114,6 +132,7 @@ func simNewJob() simJob { return simJob{simNoteCallers(), getg().simWho(), getg(
 func simWorkFor(job simJob) {
 	gp := getg()
 	gp.sim.callers, gp.sim.actsFor, gp.sim.task = job.callers, job.goroutine, job.task
+	gp.sim.worksForStart = job.isOfStart
 }
 
 // simEndHandler is called when an HTTP handler has returned. If it has not responded, its response belongs to the line at
@@ -124,7 +143,7 @@ func simWorkFor(job simJob) {
 func simEndHandler(hasResponded bool) {
 	gp := getg()
 	if !hasResponded {
-		gp.sim.callers = gp.sim.lastOwn
+		gp.sim.callers, gp.sim.worksForStart = gp.sim.lastOwn, gp.sim.lastOwn == gp.sim.startedFor
 	}
 	gp.sim.lastOwn = gp.sim.startedFor
 }
@@ -160,7 +179,7 @@ func simHandOver(to *g) {
 	switch simPlainReason(to.waitreason) {
 	case waitReasonChanReceive, waitReasonSelect, waitReasonSyncCondWait:
 		if callers := simNoteCallers(); callers[0] != 0 {
-			to.sim.callers = callers
+			to.sim.callers, to.sim.worksForStart = callers, getg().sim.worksForStart
 		}
 	}
 }
@@ -175,6 +194,18 @@ var simCallersHook = func() (own simCallers, route uint64, worksFor *simCallers)
 		getg().sim.lastOwn = own
 	}
 	return own, route, &getg().sim.callers
+}
+
+// simPositionHook returns the callers that the running goroutine works for, and changes nothing. isOwn says that they are on
+// its stack. isStart says that their line has started a goroutine.
+//
+//go:linkname simPositionHook
+var simPositionHook = func() (callers simCallers, route uint64, isOwn, isStart bool) {
+	gp := getg()
+	if callers, route = simOwnCallers(); callers[0] != 0 {
+		return callers, route, true, callers[0] == gp.sim.goLine
+	}
+	return gp.sim.callers, route, false, gp.sim.callers[0] != 0 && gp.sim.worksForStart
 }
 
 // simFunctionHook returns the declared name of a frame's function, its first line, and whether it is the user's.

@@ -67,6 +67,8 @@ type simGoroutine struct {
 	callers         simCallers               // that it works for, see sim_callers.go
 	lastOwn         simCallers               // the latest callers that were on its own stack
 	startedFor      simCallers               // its first callers
+	goLine          uintptr                  // the line at which it has started a goroutine, until it is seen at another line
+	worksForStart   bool                     // its callers are such a line
 	watch           uint32                   // that reports its allocations, or 0; see sim_allocations.go
 	watchOfChildren uint32                   // likewise, for the goroutines that it starts
 	actsFor         simWho                   // the author of the latest job that it was given, see simActor

@@ -2,17 +2,20 @@ package runtime
 
 import _ "unsafe" // for linkname
 
-// Packages net/http and database/sql tell the simulator about requests and statements. They cannot keep the hooks,
-// because each process has its own copy of their variables. Only some runs of a seed call the hooks, so the scheduler
-// must not notice those calls.
+// Packages net/http, crypto/tls and database/sql tell the simulator about requests, records and statements. They cannot keep
+// the hooks, because each process has its own copy of their variables. Only some runs of a seed call the hooks, so the
+// scheduler must not notice those calls.
 
 // Packages simgo, simgo/gonet and simgo/gofs set these hooks.
 var (
 	//go:linkname simRoundTripHook
-	simRoundTripHook func(hostAndPort, method, path string, isTLS, isFramed bool) (status, cutAfter int)
+	simRoundTripHook func(hostAndPort, method, path string, isFramed bool) (status, cutAfter int)
 
 	//go:linkname simServeHook
 	simServeHook func(client, method, target string) (task uint32)
+
+	//go:linkname simEncryptHook
+	simEncryptHook func(record, plain []byte)
 
 	//go:linkname simStatementHook
 	simStatementHook func(database any, text string)
@@ -36,17 +39,19 @@ func simSelf() (simWho, uint32) { return getg().simWho(), getg().sim.task }
 // simRoundTrip returns what a fault does to an HTTP request, see kernel.Call.
 //
 //go:linkname simRoundTrip
-func simRoundTrip(hostAndPort, method, path string, isTLS, isFramed bool) (status, cutAfter int) {
+func simRoundTrip(hostAndPort, method, path string, isFramed bool) (status, cutAfter int) {
 	if simObserves() && simRoundTripHook != nil {
-		simCallUnseen(func() { status, cutAfter = simRoundTripHook(hostAndPort, method, path, isTLS, isFramed) })
+		simCallUnseen(func() { status, cutAfter = simRoundTripHook(hostAndPort, method, path, isFramed) })
 	}
 	return status, cutAfter
 }
 
-//go:linkname simEndRoundTrip
-func simEndRoundTrip(status string, err error) {
-	if simObservesValues() {
-		simCallUnseen(func() { simgoDoor.endRoundTrip(status, err) })
+// simEncrypted says that package crypto/tls has made a record from some plain text of the program.
+//
+//go:linkname simEncrypted
+func simEncrypted(record, plain []byte) {
+	if simObserves() && simEncryptHook != nil {
+		simCallUnseen(func() { simEncryptHook(record, plain) })
 	}
 }
 

@@ -24,7 +24,6 @@ type simTable struct {
 	endStatement   func(err error)
 	openRows       func() (query any)
 	nextRow        func(query any, columns, values []string, err error)
-	endRoundTrip   func(status string, err error)
 
 	// Processes.
 	newProcess     func(stalls []simStall) (process uint32)

@@ -10,7 +10,8 @@ type simJob struct {
 		started uintptr
 		ordinal uint32
 	}
-	task uint32
+	task      uint32
+	isOfStart bool
 }
 
 //go:linkname simNewJob runtime.simNewJob

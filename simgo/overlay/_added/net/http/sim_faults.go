@@ -10,20 +10,19 @@ import (
 // Some faults strike here and not on the connection, so that they also work with TLS and HTTP/2.
 
 //go:linkname simRoundTrip runtime.simRoundTrip
-func simRoundTrip(hostAndPort, method, target string, isTLS, isFramed bool) (status, cutAfter int)
+func simRoundTrip(hostAndPort, method, target string, isFramed bool) (status, cutAfter int)
 
 // simStrike announces a request. It makes the round trip if a fault strikes, and otherwise returns two nils.
 func (t *Transport) simStrike(req *Request) (*Response, error) {
 	if req.URL == nil {
 		return nil, nil
 	}
-	isTLS := req.URL.Scheme == "https"
-	isFramed := isTLS || t.Protocols != nil && t.Protocols.UnencryptedHTTP2()
+	isFramed := req.URL.Scheme == "https" || t.Protocols != nil && t.Protocols.UnencryptedHTTP2()
 	target := req.URL.Path
 	if req.URL.RawQuery != "" {
 		target += "?" + req.URL.RawQuery
 	}
-	status, cutAfter := simRoundTrip(canonicalAddr(req.URL), req.Method, target, isTLS, isFramed)
+	status, cutAfter := simRoundTrip(canonicalAddr(req.URL), req.Method, target, isFramed)
 	if status != 0 {
 		return simTryLater(req, status), nil
 	}

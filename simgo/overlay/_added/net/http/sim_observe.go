@@ -13,20 +13,15 @@ func simServe(client, method, target string)
 //go:linkname simAfterHandler runtime.simAfterHandler
 func simAfterHandler()
 
-//go:linkname simEndRoundTrip runtime.simEndRoundTrip
-func simEndRoundTrip(status string, err error)
-
 //go:linkname simResponse runtime.simResponse
 func simResponse(ctx any, status int, holdsConnection bool) (isReleased *bool)
 
 // simAnswered reports the result of a round trip, and returns it.
 func (r *Request) simAnswered(resp *Response, err error) (*Response, error) {
 	if resp == nil {
-		simEndRoundTrip("", err)
 		simResponse(r.Context(), 0, false)
 		return resp, err
 	}
-	simEndRoundTrip(resp.Status, err)
 	// A decompressor and HTTP/2 both read ahead, so they can release a connection unnoticed.
 	holdsConnection := resp.ProtoMajor == 1 && !resp.Uncompressed && resp.Body != NoBody &&
 		resp.ContentLength != 0 && resp.StatusCode != StatusSwitchingProtocols

@@ -118,11 +118,17 @@ func TestHoldBeforeStatement(t *testing.T) {
 		counter(w)
 		w.Script(likely[0].Fault)
 	}))
-	got := ""
-	for _, trip := range factsOf(out, fact.RoundTrips) {
-		got += fmt.Sprintf("%s %s: %s; ", trip.Peer, trip.Text, trip.Status)
+	var responses []string
+	for r := range out.World.Sim().Records() {
+		packet, _ := fact.Sent.Of(&r)
+		for _, m := range packet.Messages {
+			if m.Kind == fact.Response {
+				responses = append(responses, fmt.Sprintf("%s %s: %s", r.Node, m.Asked, m.Text))
+			}
+		}
 	}
-	if want := "app PUT /a: 201 Created; app PUT /b: 201 Created; "; got != want {
+	slices.Sort(responses)
+	if got, want := strings.Join(responses, "; "), "app PUT /a: 201; app PUT /b: 201"; got != want {
 		t.Errorf("no update is lost: got %s, want %s", got, want)
 	}
 }
