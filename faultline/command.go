@@ -2,6 +2,7 @@ package faultline
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -38,7 +39,7 @@ type Command struct {
 //	//faultline:build ../cmd/api -tags=postgres,prod -X=main.version=1.4.0
 //
 // In arguments and in [Command.Env], $(NAME) stands for a variable that Env has set before, and
-// $(HOSTNAME) for the name of the node.
+// $(HOSTNAME) for the name of the node. It also stands for a result of [Operator.SetResult].
 func (w *World) Command(name, pkg string, args ...string) *Command {
 	c := &Command{world: w, command: w.parts.Programs.NewCommand(name, args)}
 	if w.before("Command") {
@@ -181,6 +182,25 @@ func (c *Command) Publish(port, localPort int) *Command {
 		c.world.Sim().Misuse(fmt.Errorf("faultline: Publish(%d, %d) of %s: the program needs that port; choose another one", port, localPort, c.command.Name))
 	}
 	return c.forward("Publish", "", port, fmt.Sprint("localhost:", localPort))
+}
+
+// PublishSocket lets clients, probes and other nodes reach a program that listens on a Unix socket: the node's TCP port leads to
+// the socket at a path. The program accepts those connections from its socket. The port is closed while it does not listen, so
+// [Listens] can probe it.
+func (c *Command) PublishSocket(port int, path string) *Command {
+	w := c.world
+	if !w.before("Command.PublishSocket") || !w.parts.Programs.Enable() {
+		return c
+	}
+	if port < 1 || port > math.MaxUint16 || path == "" {
+		const format = "faultline: PublishSocket(%d, %q) of %s: give it a port from 1 to 65535, and the path of the socket"
+		w.Sim().Misuse(fmt.Errorf(format, port, path, c.command.Name))
+		return c
+	}
+	for _, m := range c.command.Machines {
+		w.parts.Programs.Net.PublishSocket(m.Node, uint16(port), path)
+	}
+	return c
 }
 
 func (c *Command) forward(call, host string, port int, address string) *Command {

@@ -7,7 +7,8 @@ import (
 )
 
 // Probe returns nil if the node with that name is ready. It runs repeatedly, as ordinary Go on its own
-// node, until it succeeds. It may create what clients need, but must be idempotent.
+// node, until it succeeds. It may create what clients need, but must be idempotent. Seeds that reuse
+// an earlier start lack what it has kept in a variable, so use a [Step] for a token or a key.
 type Probe func(node string) error
 
 // Listens returns a probe that connects to a TCP port.
@@ -49,6 +50,9 @@ func (w *World) Ready(probe Probe, nodes ...*Node) {
 
 // StartAfter delays the first start of a node until other nodes are ready, as depends_on does in a compose
 // file. A node without a probe is ready when it has started. See [World.Ready].
+//
+// A server that has bootstrapped a cluster may need its peers to become ready again. Then the seeds that reuse the disks of
+// the first start let the commands start together. They still wait for jobs and services.
 func (w *World) StartAfter(n *Node, others ...*Node) {
 	if w.before("StartAfter") && w.parts.Programs.Enable() && w.made("StartAfter", "", n) {
 		w.parts.Startup.StartAfter(n.machine, w.machinesFor("StartAfter", "", others))

@@ -79,7 +79,7 @@ func filterEnv(environ []string) []string {
 // could print the secrets of a CI job, and their logs become a part of artifacts.
 func (p *Process) environment() []string {
 	switch {
-	case p.command != nil:
+	case p.command != nil, p.guest != nil:
 		return withEnv(nodeEnv, p.launch.Env)
 	case p.isTest():
 		return withEnv(p.runtime.testEnv, p.runtime.Env)

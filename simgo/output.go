@@ -17,6 +17,10 @@ var outputHook func(stream int, b []byte) //faultline:allow package-var the stan
 func (p *Process) Output(stream int, b []byte) {
 	p.Enter()
 	defer p.Leave()
+	if p.guest != nil && p.guest.Output != nil {
+		p.guest.Output(stream, b)
+		return
+	}
 	if on := p.runtime.OnOutput; on != nil {
 		b = on(p.node, stream, b)
 	}

@@ -32,6 +32,7 @@ type Process struct {
 	signals  signals
 	command  *linkedCommand // nil for a process of Runtime.Main
 	launch   Launch
+	guest    *Guest // nil for the program of the node
 }
 
 // Main makes the program of a node from a function like main: it runs on a goroutine
@@ -86,7 +87,7 @@ func (p *Process) Start() {
 	p.timer = n.NewTimerFunc(p.fire)
 	r.processes, r.nodes = append(r.processes, p), append(r.nodes, n)
 	r.live = append(r.live, p)
-	identity := kernel.KeyOf(n.Name()) + uint64(n.Boot())
+	identity := m.newIdentity(p)
 	go func() {
 		door.enterProcess(p.number, identity)
 		defer func() {
@@ -204,6 +205,9 @@ func (r *Runtime) exited(code int) {
 	}
 	p := Current()
 	p.Enter()
+	if p.guest != nil {
+		p.exitAsGuest(code)
+	}
 	if code == 0 {
 		r.inspectEarly(p)
 	}
@@ -227,6 +231,7 @@ type machine struct {
 	node    *kernel.Node
 	number  int     // from 1, in the order in which machines first start
 	changes int     // of the node's state
+	guests  int     // that have started
 	stalls  []stall // of a replay, that are found by their place
 }
 

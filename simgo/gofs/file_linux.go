@@ -71,7 +71,7 @@ func (f *file) Close(c *linux.Call) (errno syscall.Errno) {
 	default:
 		_, errno = callOf(c).do(simdisk.Op{Kind: simdisk.Close, File: f.disk})
 	}
-	f.process.ranges.release(f, f.inode)
+	f.process.ranges.release(lockOwner{file: f}, f.inode)
 	f.process.wake()
 	return errno
 }

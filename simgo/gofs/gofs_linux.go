@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -23,6 +24,8 @@ type system struct {
 	buffers [][]byte // that no call uses
 
 	copied map[nodePath]fs.FileMode // the shown files that were copied up
+
+	machines []*machine // by the index of the node; may be nil
 }
 
 // start makes package os ask these files.
@@ -54,10 +57,8 @@ type process struct {
 	umask     uint32
 	usesPaths bool // see beginPaths
 	memory    memory
-	ranges    ranges
-	freed     chan struct{} // closed when a lock is given up
-	fifos     map[uint64]*linux.Pipe
-	watchers  []*inotify
+	*machine
+	watchers []*inotify
 }
 
 // Start gives a new process the disk of its node.
@@ -67,19 +68,20 @@ func (s *system) Start(of *linux.Process) {
 		s.fs.sim.Misuse(err)
 		return
 	}
-	p := &process{system: s, of: of, volume: v, umask: 0o022}
+	p := &process{system: s, of: of, volume: v, umask: 0o022, machine: s.machineOf(of.Node, v)}
 	of.Files = p
 	if s.fs.shown == "" {
 		p.furnish()
 	} else { // most tests use no file, so beginPaths furnishes their disk
 		p.dir = p.newFile(syscall.O_DIRECTORY, nil, &fixedFile{path: s.fs.dir, mode: fs.ModeDir | 0o755})
 	}
-	v.Observe(p)
+	p.processes = append(p.processes, p)
 	of.OnEnd(func() {
 		if of.Running() { // it has exited
 			p.memory.save()
 		}
 		p.memory.free()
+		p.processes = slices.DeleteFunc(p.processes, func(other *process) bool { return other == p })
 	})
 }
 
@@ -106,20 +108,6 @@ func (p *process) beginPaths() {
 		p.volume.Preinstall(dir[1:], 0o755, "")
 	}
 }
-
-// Changed shows a change of the page cache in mapped memory, and tells those who watch the file.
-func (p *process) Changed(c simdisk.Change) {
-	if c.Kind == simdisk.Modified {
-		p.memory.changed(c)
-	}
-	for _, w := range p.watchers {
-		w.changed(c)
-	}
-}
-
-// WriteBack is called before a crash. Mapped pages belong to the page cache, so they outlive a
-// kill. A power loss keeps or loses each one, like a write that was not synced.
-func (p *process) WriteBack() { p.memory.save() }
 
 // MakeSocket creates the file of a Unix socket.
 func (*system) MakeSocket(of *linux.Call, name string) (uint64, syscall.Errno) {

@@ -53,8 +53,14 @@ func (p *process) wake() {
 // ranges are the locks of parts of files that fcntl gives.
 type ranges []lockedRange
 
+// lockOwner is a process or an open file. One field is nil.
+type lockOwner struct {
+	process *process
+	file    *file
+}
+
 type lockedRange struct {
-	owner    *file // nil for a lock of the process
+	owner    lockOwner
 	inode    uint64
 	from, to int64 // to is not part of it
 	shared   bool
@@ -65,7 +71,7 @@ func (l lockedRange) overlaps(other lockedRange) bool {
 }
 
 // release gives up all locks of an owner on a file.
-func (r *ranges) release(owner *file, inode uint64) {
+func (r *ranges) release(owner lockOwner, inode uint64) {
 	r.unlock(lockedRange{owner: owner, inode: inode, to: math.MaxInt64})
 }
 
@@ -102,14 +108,14 @@ func (r ranges) conflict(want lockedRange) *lockedRange {
 // DescriptorClosed gives up the locks of the process on the file, whichever descriptor took them.
 func (f *file) DescriptorClosed() {
 	if len(f.process.ranges) > 0 {
-		f.process.ranges.release(nil, f.inode)
+		f.process.ranges.release(lockOwner{process: f.process}, f.inode)
 		f.process.wake()
 	}
 }
 
 // rangeOf returns the range that a program names.
 func (f *file) rangeOf(lock *syscall.Flock_t) (lockedRange, bool) {
-	r := lockedRange{inode: f.inode, from: lock.Start, shared: lock.Type == syscall.F_RDLCK}
+	r := lockedRange{owner: lockOwner{process: f.process}, inode: f.inode, from: lock.Start, shared: lock.Type == syscall.F_RDLCK}
 	switch lock.Whence {
 	case io.SeekCurrent:
 		r.from += f.pos
@@ -133,13 +139,13 @@ func (f *file) Lock(c *linux.Call) syscall.Errno {
 	}
 	want, valid := f.rangeOf(lock)
 	if command >= linux.GetOpenLock {
-		want.owner = f
+		want.owner = lockOwner{file: f}
 	}
 	switch {
 	case !valid:
 		return syscall.EINVAL
 	case command == syscall.F_GETLK || command == linux.GetOpenLock:
-		describeLock(lock, p.ranges.conflict(want), c.ID)
+		describeLock(lock, p.ranges.conflict(want))
 		return 0
 	case lock.Type == syscall.F_RDLCK && !f.CanRead(), lock.Type == syscall.F_WRLCK && !f.CanWrite():
 		return syscall.EBADF
@@ -158,7 +164,7 @@ func (f *file) Lock(c *linux.Call) syscall.Errno {
 }
 
 // describeLock tells a program of the lock that is in its way, or that there is none.
-func describeLock(to *syscall.Flock_t, l *lockedRange, pid int) {
+func describeLock(to *syscall.Flock_t, l *lockedRange) {
 	if l == nil {
 		to.Type = syscall.F_UNLCK
 		return
@@ -170,7 +176,7 @@ func describeLock(to *syscall.Flock_t, l *lockedRange, pid int) {
 	if l.to != math.MaxInt64 {
 		to.Len = l.to - l.from
 	}
-	if l.owner == nil {
-		to.Pid = int32(pid)
+	if p := l.owner.process; p != nil {
+		to.Pid = int32(p.of.ID)
 	}
 }

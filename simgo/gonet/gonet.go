@@ -26,6 +26,7 @@ type Net struct {
 	missing map[*kernel.Node][]string
 
 	forwards     []forward
+	published    []publishedSocket
 	relays       map[relayPort]string        // the hosts behind them
 	dialers      map[fact.Connection]*dialog // see dialog.joinEnds
 	outsideTries int                         // see Outside
@@ -100,16 +101,22 @@ func newNet(sim *kernel.Sim, streams *stream.Streams) *Net {
 // installed none is told so.
 func (n *Net) isFor(p *simgo.Process) bool { return p.Node().Sim() == n.sim }
 
-// process has the sockets of a simulated process.
-type process struct {
-	net       *Net
-	kernel    *linux.Process
-	node      *kernel.Node
-	host      *stream.Host // nil without a network
+// machine is what the processes of a node share, from one of its starts to its next crash.
+type machine struct {
+	boot      int
 	bound     map[port][]*endpoint
 	unix      map[unixName]*unixSocket
-	listeners int     // that were made so far
-	refusal   refusal // the last one
+	listeners int // that were made so far
+}
+
+// process has the sockets of a simulated process.
+type process struct {
+	*machine
+	net     *Net
+	kernel  *linux.Process
+	node    *kernel.Node
+	host    *stream.Host // nil without a network
+	refusal refusal      // the last one
 
 	handed  map[innerCall]handedWork           // until the other end takes it over
 	clients map[netip.AddrPort]fact.Connection // that it has accepted, in a run with a full trace
@@ -125,7 +132,12 @@ func processOf(of *linux.Process) *process {
 	if !ok {
 		n = newNet(of.Node.Sim(), nil)
 	}
-	p := &process{net: n, kernel: of, node: of.Node, bound: map[port][]*endpoint{}, unix: map[unixName]*unixSocket{}}
+	p := &process{net: n, kernel: of, node: of.Node}
+	if other := n.latest[p.node]; other != nil && other.boot == p.node.Boot() {
+		p.machine = other.machine
+	} else {
+		p.machine = &machine{boot: p.node.Boot(), bound: map[port][]*endpoint{}, unix: map[unixName]*unixSocket{}}
+	}
 	if n.streams != nil {
 		p.host = n.streams.Host(p.node.Name())
 	}

@@ -50,3 +50,6 @@ func (*Net) Forward(string, uint16, *kernel.Node, uint16) {}
 
 // NoteRelay does nothing.
 func (*Net) NoteRelay(*kernel.Node, string, string) {}
+
+// PublishSocket does nothing.
+func (*Net) PublishSocket(*kernel.Node, uint16, string) {}

@@ -11,7 +11,7 @@ import (
 	"github.com/hmdsefi/faultline/simnet/stream"
 )
 
-// unixSocket is a Unix socket. It leads to another one of the same process, and what is sent is
+// unixSocket is a Unix socket. It leads to another one of the same node, and what is sent is
 // there at once.
 type unixSocket struct {
 	socket  *socket // nil until the connection is accepted
@@ -22,6 +22,7 @@ type unixSocket struct {
 	backlog int           // 0 unless it listens
 	waiting []*unixSocket // ends of connections that nobody has accepted
 	blocked []*unixSocket // that wait for room in the queue or the backlog
+	ports   []*tcp        // see Net.PublishSocket
 	queue   []datagram
 	size    int  // of what is in the queue
 	ended   bool // nothing more comes
@@ -75,7 +76,7 @@ func (u *unixSocket) bind(c *linux.Call, to address) (errno syscall.Errno) {
 		return syscall.EADDRINUSE
 	}
 	u.path, u.name, p.unix[name] = to.path, name, u
-	return 0
+	return u.findPorts(c)
 }
 
 // find returns the socket at an address.
@@ -107,7 +108,7 @@ func (u *unixSocket) listen(backlog int) syscall.Errno {
 		return syscall.EINVAL
 	}
 	u.backlog = backlog
-	return 0
+	return u.openPorts()
 }
 
 func (u *unixSocket) connect(c *linux.Call, to address) syscall.Errno {
@@ -155,6 +156,12 @@ func (u *unixSocket) accept() (protocol, syscall.Errno) {
 	switch {
 	case u.backlog == 0:
 		return nil, syscall.EINVAL
+	case len(u.waiting) == 0 && u.waitingPort() != nil:
+		accepted, errno := u.waitingPort().accept()
+		if errno != 0 {
+			return nil, errno
+		}
+		return publishedConn{accepted.(*tcp), u.path}, 0
 	case len(u.waiting) == 0:
 		return nil, syscall.EAGAIN
 	}
@@ -255,6 +262,9 @@ func (u *unixSocket) close() {
 	if u.name != (unixName{}) {
 		delete(u.socket.process.unix, u.name)
 	}
+	for _, t := range u.ports {
+		t.close()
+	}
 	for _, c := range u.waiting {
 		c.peer.reset = true
 		c.close()
@@ -268,7 +278,7 @@ func (u *unixSocket) close() {
 
 func (u *unixSocket) Ready() linux.Events {
 	if u.listening() {
-		return linux.When(len(u.waiting) > 0, linux.In)
+		return linux.When(len(u.waiting) > 0 || u.waitingPort() != nil, linux.In)
 	}
 	room := u.peer == nil || u.peer.closed || u.peer.size < u.socket.buffer(sendBuffer)
 	if !room {

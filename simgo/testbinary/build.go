@@ -15,6 +15,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 
 	"github.com/hmdsefi/faultline/simgo/internal/launcher"
 )
@@ -135,6 +136,8 @@ type builder struct {
 	ownLibrary, sharedLibrary string // directories with the same files, if the build takes the library from the cache
 
 	selected []string // packages that go test -coverpkg is known to report
+
+	compilation atomic.Pointer[compilation] // that is under way, or nil
 }
 
 func newBuilder(ctx context.Context, dir string, env []string, log io.Writer) (*builder, error) {
@@ -262,6 +265,7 @@ func (b *builder) goCommand(dir string, env []string, args ...string) error {
 	cmd.Env = slices.Concat(os.Environ(), b.env, b.experiments, env)
 	var out bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &out
+	defer b.follow(cmd)()
 	err := Run(cmd)
 	if err == nil {
 		return nil

@@ -363,6 +363,7 @@ func (b *builder) output(dir string, env []string, program string, args ...strin
 	cmd.Env = slices.Concat(withoutHookVariables(cmd.Environ()), b.env, b.experiments, env)
 	var out, problems bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &problems
+	defer b.follow(cmd)()
 	if err := Run(cmd); err != nil {
 		return out.Bytes(), fmt.Errorf("%s %s: %w\n%s", filepath.Base(program), args[0], err, bytes.TrimSpace(problems.Bytes()))
 	}

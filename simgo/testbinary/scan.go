@@ -25,7 +25,7 @@ const CommandDirective = "//faultline:command"
 const buildDirective = "//faultline:build"
 
 // packageArgument says which argument of faultline's methods is a main package.
-var packageArgument = map[string]int{"Command": 1, "Commands": 2, "Version": 1, "Formerly": 0}
+var packageArgument = map[string]int{"Command": 1, "Commands": 2, "Version": 1, "Formerly": 0, "RunTool": 0}
 
 // Commands returns the main packages that the Go files in a directory run with faultline's
 // World.Command, in sorted order. It reads the sources, so it does not matter which calls a seed

@@ -1,6 +1,7 @@
 package testbinary
 
 import (
+	"context"
 	"crypto/sha256"
 	"fmt"
 	"os"
@@ -31,7 +32,7 @@ type steps struct {
 	file    string // one line for each package that was compiled
 	runtime string // exists once the standard library has been compiled with these flags
 	release func() // releases the lock of the runtime; nil unless this build holds it
-	stop    chan struct{}
+	stop    context.CancelFunc
 	stopped sync.WaitGroup
 
 	hasLinker atomic.Bool
@@ -40,7 +41,7 @@ type steps struct {
 // startLog begins to follow a build. Builds that compile the same standard library
 // wait for each other, so that go test ./... does not compile it once for each package.
 func (b *builder) startLog(flags []string) (*steps, error) {
-	s := &steps{b: b, file: filepath.Join(b.temp, stepsFile), stop: make(chan struct{})}
+	s := &steps{b: b, file: filepath.Join(b.temp, stepsFile)}
 	if err := os.WriteFile(s.file, nil, 0o600); err != nil {
 		return nil, err
 	}
@@ -50,7 +51,9 @@ func (b *builder) startLog(flags []string) (*steps, error) {
 			return nil, err
 		}
 	}
-	s.stopped.Go(s.report)
+	var ctx context.Context
+	ctx, s.stop = context.WithCancel(b.ctx)
+	s.stopped.Go(func() { s.report(ctx) })
 	return s, nil
 }
 
@@ -79,18 +82,18 @@ func (s *steps) unlock() {
 }
 
 // report says from time to time how far the build is, and less and less often.
-func (s *steps) report() {
+func (s *steps) report(ctx context.Context) {
 	start := time.Now()
 	limit, _ := time.ParseDuration(flagValue("timeout"))
 	for wait := firstProgress; ; wait *= 2 {
 		select {
-		case <-s.stop:
+		case <-ctx.Done():
 			return
 		case <-time.After(wait):
 			tools, _ := os.ReadFile(s.file + ".tools") // missing until a tool has run
 			after, step := time.Since(start).Round(time.Second), "building the linker, once for each Go release"
 			if s.hasLinker.Load() {
-				step = currentStep(string(tools))
+				step = currentStep(string(tools)) + s.b.compilation.Load().remaining(ctx)
 			}
 			s.b.say("still building after %v: %s%s", after, step, deadlineNote(after, limit))
 		}
@@ -136,7 +139,7 @@ func (s *steps) done() error {
 }
 
 func (s *steps) close() {
-	close(s.stop)
+	s.stop()
 	s.stopped.Wait()
 	s.unlock()
 }

@@ -1,6 +1,11 @@
 package testbinary
 
 import (
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
 	"runtime"
 	"strings"
 	"testing"
@@ -33,6 +38,33 @@ func TestCurrentStep(t *testing.T) {
 	} {
 		if got := currentStep(tools); got != want {
 			t.Errorf("after %q: got %q, want %q", tools, got, want)
+		}
+	}
+}
+
+func TestRemainingPackages(t *testing.T) {
+	dir := t.TempDir()
+	unique := fmt.Sprintf("\nconst Dir = %q\n", dir) // so that no cache has these packages
+	for name, text := range map[string]string{
+		"go.mod":  "module left\n",
+		"a/a.go":  "package a" + unique,
+		"b/b.go":  "package b" + unique,
+		"left.go": "package left\nimport (_ \"left/a\"; _ \"left/b\")\n",
+	} {
+		name = filepath.Join(dir, name)
+		if err := errors.Join(os.MkdirAll(filepath.Dir(name), 0o755), os.WriteFile(name, []byte(text), 0o600)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	c := &compilation{dir: dir, env: append(os.Environ(), "GOWORK=off", exportArchives), args: []string{"go", "list", "-export", "-deps", "."}}
+	for _, step := range []struct{ want, next string }{{"3 packages left", "./a"}, {"2 packages left", "."}} {
+		if got := c.remaining(t.Context()); !strings.Contains(got, step.want) {
+			t.Errorf("before %s is built: got %q, want %q", step.next, got, step.want)
+		}
+		build := exec.Command("go", "build", step.next)
+		build.Dir, build.Env = dir, c.env
+		if out, err := build.CombinedOutput(); err != nil {
+			t.Fatalf("%v\n%s", err, out)
 		}
 	}
 }

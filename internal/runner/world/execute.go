@@ -126,6 +126,9 @@ func (r Recipe) makeFirstStart(deadline time.Time) (broken *Result) {
 	// Another seed must configure the same system, and must be able to start from the disks.
 	r.Seed, r.Options.ColdStarts = startup.FirstSeed+1, -1
 	again := r.executeReseeded(deadline)
+	if again.TimeoutReason == "" && again.Failure != nil && again.Failure.Kind == failure.KindStartup && r.First.DropOrder() {
+		again = r.executeReseeded(deadline)
+	}
 	if again.TimeoutReason != "" {
 		*r.First = startup.First{}
 		return again

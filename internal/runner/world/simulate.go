@@ -33,7 +33,7 @@ func (e *execution) simulate() {
 	}
 	if e.Startup.Exists() {
 		e.startUp()
-		if r.isFirstStart {
+		if r.isFirstStart || e.Startup.IsVoid() {
 			return
 		}
 	}

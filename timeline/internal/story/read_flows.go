@@ -263,7 +263,7 @@ func (cur *cursor) flowOf(node string, t fact.Task) *flow {
 		return known
 	}
 	endpoint, _, _ := strings.Cut(phrase.Shown(t.Text), "?")
-	isRelayed := t.Connection.Dialer == node // a published port hides the client's connection
+	isRelayed := cmp.Or(t.Connection.Dialer, node) == node // a published port or socket hides the client's connection
 	var request *entry
 	for _, e := range slices.Backward(cur.pending) {
 		mayCarry := e.connection == t.Connection || isRelayed && e.arrived

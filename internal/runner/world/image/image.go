@@ -17,10 +17,10 @@ import (
 )
 
 // Launch returns how a command starts on a node. It expands $(NAME) as Kubernetes does: an unknown
-// name stays as it is.
-func Launch(node string, args, env []string) simgo.Launch {
+// name stays as it is. The variables hide results with the same name.
+func Launch(node string, args, env []string, results Results) simgo.Launch {
 	var launch simgo.Launch
-	var pairs []string // of a strings.Replacer, which prefers the first match
+	pairs := results.pairs()
 	for _, variable := range append([]string{"HOSTNAME=" + node}, env...) {
 		name, value, _ := strings.Cut(variable, "=")
 		value = expand(value, pairs)

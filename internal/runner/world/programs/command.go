@@ -28,6 +28,7 @@ type Command struct {
 	ShardPrefix string // precedes the shard in a line that changes a role; may be empty
 
 	set      *Set
+	steps    []Step
 	deployed map[*machines.Machine]Form // overrides Form for the machines that an upgrade has reached
 }
 
@@ -42,7 +43,7 @@ func (p *Set) NewCommand(name string, args []string) *Command {
 func (p *Set) HasSameCommands(other *Set) bool {
 	return slices.Equal(p.env, other.env) && slices.EqualFunc(p.commands, other.commands, func(a, b *Command) bool {
 		return len(a.Machines) == len(b.Machines) && slices.Equal(a.Args, b.Args) && slices.Equal(a.Env, b.Env) &&
-			slices.Equal(a.Forwards, b.Forwards) && reflect.DeepEqual(a.files(), b.files())
+			slices.Equal(a.Forwards, b.Forwards) && len(a.steps) == len(b.steps) && reflect.DeepEqual(a.files(), b.files())
 	})
 }
 
@@ -77,6 +78,12 @@ func (c *Command) program(call, pkg string, replica int, args []string) kernel.F
 	if err == nil {
 		return program
 	}
+	c.refuse(call, pkg, err)
+	return machines.Idle
+}
+
+// refuse makes it a setup error that a main package cannot run.
+func (c *Command) refuse(call, pkg string, err error) {
 	if errors.Is(err, simgo.ErrNotLinked) {
 		err = fmt.Errorf("%w; write it as a constant in the call, or add this comment to the test's package: %s %s",
 			err, testbinary.CommandDirective, pkg)
@@ -85,23 +92,44 @@ func (c *Command) program(call, pkg string, replica int, args []string) kernel.F
 		c.set.unbuilt = append(c.set.unbuilt, pkg)
 		c.set.sim.Misuse(fmt.Errorf("faultline: %s %q of %s: %w", call, pkg, c.Name, err))
 	}
-	return machines.Idle
 }
 
 // launch says how a process of the command starts.
 func (c *Command) launch(m *machines.Machine, args []string) simgo.Launch {
-	env := c.Env
-	if !c.ClearEnv {
-		env = slices.Concat(c.set.env, c.Env)
-	}
-	launch := image.Launch(m.Name(), args, env)
-	launch.Dir, launch.Prepare = c.Dir, func() error { return c.formOf(m).files().Restore(m.Disk) }
+	launch := c.launchBeside(m, args)
 	launch.Start = c.Forwards.Start
+	launch.Prepare = func() error {
+		err := c.restoreFiles(m)
+		if err == nil {
+			c.set.operatorOf(m).begin()
+		}
+		return err
+	}
 	for _, forward := range c.Forwards {
 		from, to := forward.Ends()
 		c.set.Net.NoteRelay(m.Node, from, to)
 	}
 	return launch
+}
+
+// launchBeside says how any process on a machine of the command starts.
+func (c *Command) launchBeside(m *machines.Machine, args []string) simgo.Launch {
+	env := c.Env
+	if !c.ClearEnv {
+		env = slices.Concat(c.set.env, c.Env)
+	}
+	launch := image.Launch(m.Name(), args, env, c.set.results)
+	launch.Dir = c.Dir
+	return launch
+}
+
+// restoreFiles writes the files that a machine misses, and fills in the results of steps.
+func (c *Command) restoreFiles(m *machines.Machine) error {
+	files := c.formOf(m).files()
+	if len(c.set.results) == 0 {
+		return files.Restore(m.Disk)
+	}
+	return files.Replace(m.Disk, files.With(c.set.results))
 }
 
 // Install puts files on the disk of each machine, now and whenever a process misses them at its start.

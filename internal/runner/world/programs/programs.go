@@ -11,6 +11,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/logs"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/unit"
+	"github.com/hmdsefi/faultline/internal/runner/world/image"
 	"github.com/hmdsefi/faultline/internal/runner/world/machines"
 	"github.com/hmdsefi/faultline/internal/runner/world/supervisor"
 	"github.com/hmdsefi/faultline/kernel"
@@ -56,6 +57,9 @@ type Set struct {
 	commands []*Command
 	unbuilt  []string // packages of commands that have a setup error
 	roles    []*loggedRole
+
+	operators []*Operator
+	results   image.Results // of their steps
 
 	remarks []run.Remark
 	timers  []simgo.Timer      // that are longer than the run

@@ -9,6 +9,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/world/machines"
+	"github.com/hmdsefi/faultline/internal/runner/world/programs"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simdisk"
 )
@@ -21,8 +22,12 @@ type First struct {
 	failure  *kernel.Failure              // if it was not
 	disks    map[string]*simdisk.Snapshot // by node; nil if seeds cannot begin from them
 	services map[string]any               // see Service.Save
+	steps    programs.Steps
 	traffic  *traffic
 	whyNot   string // why seeds cannot begin from the disks
+
+	hasOrder       bool // some server has waited for another one
+	startsTogether bool // from the disks, none does
 }
 
 // FirstSeed is the seed of the first start.
@@ -42,6 +47,13 @@ func (f *First) IsSaved() bool { return f.disks != nil }
 
 // Discard makes every seed begin with empty disks, for a reason.
 func (f *First) Discard(why string) { f.disks, f.services, f.whyNot = nil, nil, why }
+
+// DropOrder lets the servers start together from the saved disks. A server that has bootstrapped a cluster alone needs its peers
+// from then on, so they must not wait for it. DropOrder reports whether that changes the start.
+func (f *First) DropOrder() bool {
+	f.startsTogether = f.hasOrder
+	return f.hasOrder
+}
 
 // problem describes the failure of the first start, for a run whose own start has succeeded.
 func (f *First) problem() string {
@@ -63,7 +75,9 @@ func (s *Phase) Save() {
 		}
 	}
 	first.disks, first.services, first.traffic = map[string]*simdisk.Snapshot{}, map[string]any{}, s.traffic
+	first.steps = s.Programs.SaveSteps()
 	for _, m := range s.started() {
+		first.hasOrder = first.hasOrder || s.isServer(m) && slices.ContainsFunc(s.needs[m], s.isServer)
 		var err error
 		if m.Kind == machines.Command {
 			first.disks[m.Name()] = m.Disk.Snapshot()
@@ -80,6 +94,11 @@ func (s *Phase) Save() {
 // Confirm is called after a start from the saved disks. The nodes that were not saved must have seen the same as in
 // the first start. Otherwise the disks may hold an answer that such a node would not give again.
 func (s *Phase) Confirm() {
+	if request := s.traffic.lostResponse(s.First.traffic); request != "" {
+		const format = "only the first start answers %s, and the readiness check may have kept that response; send it in Command.AfterFirstStart"
+		s.First.Discard(fmt.Sprintf(format, request))
+		return
+	}
 	for _, m := range s.started() {
 		if !s.canSave(m) && !s.traffic.isLike(s.First.traffic, m.Name()) {
 			s.First.Discard("a second start sends other requests to " + m.Name() + ", which cannot be saved")
@@ -104,6 +123,11 @@ func (s *Phase) started() []*machines.Machine {
 
 func (s *Phase) hasCommand() bool {
 	return slices.ContainsFunc(s.started(), func(m *machines.Machine) bool { return m.Kind == machines.Command })
+}
+
+// isServer reports whether a machine runs a command that is no job.
+func (s *Phase) isServer(m *machines.Machine) bool {
+	return m.Kind == machines.Command && !slices.Contains(s.Programs.Jobs(), m)
 }
 
 // canSave reports whether all state of a machine can be saved. The function of a server may keep state in the test's
@@ -156,5 +180,9 @@ func (s *Phase) restoreDisks() {
 		if saved := s.First.disks[m.Name()]; saved != nil {
 			m.Disk.Restore(saved)
 		}
+		if others, waits := s.waiting[m]; waits && s.First.startsTogether && s.isServer(m) {
+			s.waiting[m] = slices.DeleteFunc(slices.Clone(others), s.isServer)
+		}
 	}
+	s.Programs.RestoreSteps(s.First.steps)
 }

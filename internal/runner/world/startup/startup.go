@@ -11,6 +11,7 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/world/machines"
 	"github.com/hmdsefi/faultline/internal/runner/world/plan"
 	"github.com/hmdsefi/faultline/internal/runner/world/programs"
@@ -45,6 +46,7 @@ type Phase struct {
 	waiting dependencies  // of the nodes that have not started
 	crash   []fault.Fault // during the phase
 	ready   bool
+	isVoid  bool     // see IsVoid
 	traffic *traffic // nil except in the first start, and in the start that tries its disks
 
 	hasChosen, isCold bool // see chooseCold
@@ -75,6 +77,9 @@ func (s *Phase) StartAfter(m *machines.Machine, others []*machines.Machine) {
 	s.waiting[m] = s.needs[m]
 }
 
+// probeNode is the name of the node that runs the probes.
+const probeNode = "readiness"
+
 // Arm adds the node of the probes, and holds the clients back. It gives the run the disks of the first start, or a
 // crash during its own start. isFirst says that the run makes or tries those disks.
 func (s *Phase) Arm(isFirst bool) {
@@ -82,7 +87,7 @@ func (s *Phase) Arm(isFirst bool) {
 		s.traffic = watchTraffic(s.Machines.Net)
 	}
 	s.probes = slices.DeleteFunc(s.probes, func(p *nodeProbe) bool { return slices.Contains(s.Machines.Spares(), p.node) })
-	s.Machines.Add("readiness", machines.Probe, s.Programs.Main(s.probeUntilReady))
+	s.Machines.Add(probeNode, machines.Probe, s.Programs.Main(s.probeUntilReady))
 	for _, m := range s.Machines.Group(machines.Clients) {
 		m.CancelStart()
 	}
@@ -134,6 +139,9 @@ func (s *Phase) Run(until kernel.Time) bool {
 	s.Plan.Postpone()
 	switch {
 	case !isOver:
+	case !s.ready && len(s.crash) > 0 && s.Programs.InterruptedStep() != nil:
+		s.isVoid = true
+		s.Programs.AddRemark(run.Remark{IsNote: true, Text: fmt.Sprintf(voidRun, s.Programs.InterruptedStep().Name())})
 	case !s.ready:
 		s.fail(s.whyNotReady())
 	case s.First.failure != nil:
@@ -143,6 +151,12 @@ func (s *Phase) Run(until kernel.Time) bool {
 	}
 	return false
 }
+
+const voidRun = "a crash has interrupted a step of AfterFirstStart on %s, and the step has failed since then; " +
+	"its only result may be lost, so such a run ends without a verdict"
+
+// IsVoid reports whether the run says nothing about the system. A real operator would begin again with empty disks.
+func (s *Phase) IsVoid() bool { return s.isVoid }
 
 // NeverEnds reports whether the system has not become ready without faults, neither in this run nor in the first start.
 // No other run can pass then.
