@@ -2,12 +2,11 @@ package testbinary
 
 import (
 	"context"
+	"fmt"
 	"os/exec"
 	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/hmdsefi/faultline/human"
 )
 
 // compilation is a go command that compiles with the simulated runtime.
@@ -25,7 +24,7 @@ func (b *builder) follow(cmd *exec.Cmd) (end func()) {
 	return func() { b.compilation.Store(nil) }
 }
 
-// remaining says how many packages the compilation has left, such as "; 12 packages left in this step". It returns "" if
+// remaining says how many packages the compilation has left, such as "; packages left in this step: 12". It returns "" if
 // that is not known. Only the go command knows what its cache has, so it is asked for a dry run. c may be nil.
 func (c *compilation) remaining(ctx context.Context) string {
 	if c == nil {
@@ -38,7 +37,7 @@ func (c *compilation) remaining(ctx context.Context) string {
 	if count == 0 || ctx.Err() != nil {
 		return ""
 	}
-	return "; " + human.Plural(count, "package") + " left in this step"
+	return fmt.Sprintf("; packages left in this step: %d", count)
 }
 
 // countCompiles returns how often a script of go build -n runs the compiler.

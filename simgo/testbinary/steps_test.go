@@ -57,7 +57,7 @@ func TestRemainingPackages(t *testing.T) {
 		}
 	}
 	c := &compilation{dir: dir, env: append(os.Environ(), "GOWORK=off", exportArchives), args: []string{"go", "list", "-export", "-deps", "."}}
-	for _, step := range []struct{ want, next string }{{"3 packages left", "./a"}, {"2 packages left", "."}} {
+	for _, step := range []struct{ want, next string }{{"left in this step: 3", "./a"}, {"left in this step: 2", "."}} {
 		if got := c.remaining(t.Context()); !strings.Contains(got, step.want) {
 			t.Errorf("before %s is built: got %q, want %q", step.next, got, step.want)
 		}
