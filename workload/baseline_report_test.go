@@ -11,6 +11,7 @@ import (
 	"github.com/hmdsefi/faultline/faultline"
 	"github.com/hmdsefi/faultline/internal/accepted"
 	"github.com/hmdsefi/faultline/internal/finding"
+	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
 	"github.com/hmdsefi/faultline/internal/runner/world/startup"
 	"github.com/hmdsefi/faultline/workload"
@@ -64,6 +65,13 @@ func TestStallOfTheBaselineIsOneFinding(t *testing.T) {
 	for _, replay := range []string{seed, "FAULTLINE_SCHEDULE=" + schedules[0]} {
 		wantOutput(t, childOutput(pattern, replay), isRed, adviceOfCoordinator)
 		wantOutput(t, childOutput(pattern, replay, "IS_FIXED=1"), "\nPASS\n")
+	}
+
+	results := filepath.Join(t.TempDir(), "results")
+	childOutput(pattern, "FAULTLINE_SEEDS=3", "FAULTLINE_KEEP_GOING=0", "FAULTLINE_RESULTS="+results, protocol.ExcludeNested(filepath.Dir(results)))
+	lines, _, err := protocol.ReadLines[protocol.Result](results, 0)
+	if err != nil || len(lines) < 2 || !lines[0].HasFailed() || lines[0].Name() != lines[1].Name()+":baseline" {
+		t.Errorf("a sweep gets %+v (%v), want the failed baseline and then its seed", lines, err)
 	}
 
 	_, told := accepting(t, nil, budget)

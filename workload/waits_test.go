@@ -6,6 +6,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -106,6 +107,9 @@ func TestRunThatEndsEarlyIsNoFailure(t *testing.T) {
 	results, _, err := protocol.ReadLines[protocol.Result](path, 0)
 	if err != nil || len(results) < 6 {
 		t.Fatalf("want several results, got %d and %v", len(results), err)
+	}
+	if !slices.ContainsFunc(results, func(r protocol.Result) bool { return r.Result == protocol.Undecided }) {
+		t.Errorf("no result is undecided: %+v", results)
 	}
 	for _, r := range results {
 		if seed, _ := strconv.ParseUint(r.Seed, 0, 64); r.Result == "fail" && seed%2 == 1 {

@@ -26,3 +26,9 @@ func IsExcluded(path string, starter int) bool {
 	pid, dir, set := strings.Cut(os.Getenv(nestedVariable), " ")
 	return set && filepath.Dir(path) == dir && pid != strconv.Itoa(starter)
 }
+
+// IsSwept reports whether faultline sweep reads a file of results. It then judges the runs by that file alone.
+func IsSwept(path string) bool {
+	_, dir, set := strings.Cut(os.Getenv(nestedVariable), " ")
+	return set && path != "" && filepath.Dir(path) == dir
+}

@@ -18,7 +18,7 @@ type Result struct {
 	Package string `json:"package"`           // import path
 	Seed    string `json:"seed"`              // 0x and sixteen hexadecimal digits
 	Guided  string `json:"guided,omitempty"`  // of a guided run: all of its name, as FAULTLINE_SEED takes it
-	Result  string `json:"result"`            // pass or fail
+	Result  string `json:"result"`            // pass, fail or [Undecided]
 	Kind    string `json:"kind,omitempty"`    // kind of failure
 	Check   string `json:"check,omitempty"`   // check that failed
 	Site    string `json:"site,omitempty"`    // what distinguishes failures of a check
@@ -49,6 +49,12 @@ type Result struct {
 	// HasBatches says that the test has a search without an end, of which FAULTLINE_BATCH selects a part.
 	HasBatches bool `json:"has_batches,omitempty"`
 }
+
+// Undecided is the result of a run that was stuck like a known failure, and has ended before its verdict.
+const Undecided = "undecided"
+
+// HasFailed reports whether the run has a failure. An undecided run has none.
+func (r *Result) HasFailed() bool { return r.Result == "fail" }
 
 // SearchAccount is what a systematic search has done in one process.
 type SearchAccount struct {

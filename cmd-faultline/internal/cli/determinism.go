@@ -121,7 +121,7 @@ func (d *doubleRun) do() error {
 
 // tellFailures says how many seeds fail, in both processes alike.
 func (d *doubleRun) tellFailures(runs []protocol.Result) {
-	failed := slices.DeleteFunc(slices.Clone(runs), func(r protocol.Result) bool { return r.Result == "pass" })
+	failed := slices.DeleteFunc(slices.Clone(runs), func(r protocol.Result) bool { return !r.HasFailed() })
 	if len(failed) > 0 {
 		first := failed[0]
 		say(d.Out, "%s failed in both. The first is seed %s of %s: %s\n", human.Plural(len(failed), "seed"), first.Name(), first.Test, first.Message)
@@ -255,7 +255,7 @@ func (d *doubleRun) explainResults(runs *[2]protocol.Result) error {
 	say(d.Out, "The traces of seed %s of %s are the same, and its results differ.\n", at.Name(), at.Test)
 	for i, r := range runs {
 		result := r.Result
-		if r.Result != "pass" {
+		if r.HasFailed() {
 			result += ": " + r.Message
 		}
 		say(d.Out, "%s: %s: %s\n", sideNames()[i], d.sides[i].Conditions, result)

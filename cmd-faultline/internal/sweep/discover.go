@@ -50,7 +50,7 @@ func (c *Campaign) discover(ctx context.Context, b *Binary, place string) error 
 func unexplained(failed []string, lines []protocol.Result) []string {
 	var list, explained []string
 	for _, l := range lines {
-		if l.Result != "pass" {
+		if l.HasFailed() {
 			explained = append(explained, l.Test)
 		}
 	}

@@ -87,14 +87,17 @@ func newResult(t findings.Test, first int64) *result {
 	return &result{test: t, Result: findings.Result{Part: findings.Part{First: first, After: first}}}
 }
 
+// add counts the seeds of a process. A seed can have two lines, because a failed run that it needs comes before its own run.
 func (r *result) add(p *process) {
-	for _, l := range p.lines {
+	for i, l := range p.lines {
 		r.hasBatches = r.hasBatches || l.HasBatches
 		r.Virtual += findings.VirtualTime(l.TimeNs)
-		if l.Result != "pass" {
-			r.addFailure(failureOf(l, l.Seed))
+		if l.HasFailed() {
+			r.addFailure(failureOf(l))
 		}
-		r.After++
+		if isLastOfSeed := i+1 == len(p.lines) || p.lines[i+1].Seed != l.Seed; isLastOfSeed {
+			r.After++
+		}
 	}
 	for _, c := range p.coverage {
 		for _, q := range c.Properties {
@@ -103,9 +106,9 @@ func (r *result) add(p *process) {
 	}
 }
 
-func failureOf(l protocol.Result, seed string) findings.Failure {
+func failureOf(l protocol.Result) findings.Failure {
 	cause := findings.Cause{Entry: l.Cause, Code: l.Code}
-	return findings.Failure{Signature: signatureOf(l), Cause: cause, Message: l.Message, Seed: seed}
+	return findings.Failure{Signature: signatureOf(l), Cause: cause, Message: l.Message, Seed: l.Name()}
 }
 
 func signatureOf(l protocol.Result) findings.Signature {

@@ -128,6 +128,11 @@ func playTest(results *os.File, test, behavior, once string, first, count int) i
 			result = `"result":"fail","kind":"determinism","check":"determinism"`
 		case behavior == "has a subtest":
 			_, _ = fmt.Fprintf(results, `{"package":"p","test":"%s/sub","seed":"0x%016x","result":"fail","kind":"panic"}`+"\n", test, i)
+		case behavior == "has a wrong first run" && i == first:
+			const line = `{"package":"p","test":"%s","seed":"0x%016x","guided":"0x%016[2]x:baseline","result":"fail","kind":"final"}`
+			_, _ = fmt.Fprintf(results, line+"\n", test, i)
+		case behavior == "undecided" && i == 7:
+			result = `"result":"undecided"`
 		case behavior == "rare, too" && i == 50:
 			result = `"result":"fail","kind":"panic","check":"panic","site":"kv.go:9","message":"boom"`
 		case behavior == "killed" && i == 7:

@@ -68,8 +68,8 @@ func searchVariables() []string {
 // addSearchFailures adds the failures of such a process.
 func (r *result) addSearchFailures(p *process) {
 	for _, l := range p.lines {
-		if l.Result != "pass" && l.Guided != "" { // pins and plain seeds have no further name
-			r.addFailure(failureOf(l, l.Name()))
+		if l.HasFailed() && l.Guided != "" { // pins and plain seeds have no further name
+			r.addFailure(failureOf(l))
 		}
 	}
 }

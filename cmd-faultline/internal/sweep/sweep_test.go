@@ -35,6 +35,7 @@ func TestProcessesThatEnd(t *testing.T) {
 		{"log.Fatal", 20, "crash ×1 at 7", ""},
 		{"simulated disk", 20, "invariant ×2 at 3", ""},
 		{"has a subtest", 20, "", ""},
+		{"undecided", 20, "", ""},
 		{"hangs", 20, "timeout ×1 at 7", ""},
 		{"full", 7, "", "the disk is full: write results.jsonl: no space left on device; free some space"},
 		{"wrong", 0, "", "TestA of p does not run its seeds:\nthe setup is wrong"},
@@ -56,6 +57,16 @@ func TestProcessesThatEnd(t *testing.T) {
 				t.Errorf("the error is %v, want %q", err, c.err)
 			}
 		})
+	}
+}
+
+// A run that a seed needs is no seed, and only its whole name replays it.
+func TestFailedRunBeforeASeed(t *testing.T) {
+	t.Parallel()
+	b := player(t, "has a wrong first run")
+	r, err := RunPart(t.Context(), b, findings.Test{Package: "p", Name: "TestA"}, findings.Part{After: 20}, func(string) {})
+	if err != nil || r.After != 20 || len(r.Failures) != 1 || r.Failures[0].Seed != "0x0000000000000000:baseline" {
+		t.Errorf("the result is %+v (%v), want 20 seeds and one failure with its whole name", r, err)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/internal/actions"
+	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/search"
@@ -48,6 +49,8 @@ func (l *loop) tellBaseline(r *search.Run, a *attempt) {
 			actions.Defuse(artifact.Visible(failure.OneLine(a.run.BaselineFailure))))
 	case b.run.IsRepeatable() && l.Env.OwnSeeds() && s.sift(l.T, b, b.recipe).New == nil:
 		l.Summary.Accepted++
+	case protocol.IsSwept(l.Env.Results) && b.run.IsRepeatable() && !hasNotRun: // a report would end the process before its seeds
+		s.results(l.T, b.job, b.run)
 	case s.isTold(b):
 		s.countRepeat(l.T, b)
 	default:

@@ -48,6 +48,8 @@ func (s *Sweep) results(t *testing.T, j job, x *run.Result) {
 		if j.cause != nil && x.IsRepeatable() {
 			line.Cause, line.Code = j.cause.Signature(s.Test.Name), j.cause.Evidence()
 		}
+	} else if x.HasGivenUp {
+		line.Result = protocol.Undecided
 	}
 	s.appendResult(t, line)
 }
