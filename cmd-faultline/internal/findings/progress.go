@@ -14,7 +14,7 @@ type Test struct {
 	ID       int64  // in the file; 0 before AddTest
 	Package  string // import path
 	Name     string // full name, with subtests
-	Code     string // hash of the test binary
+	Code     string // hash of the test binary and its inputs
 	Revision string // of the version control, for people; may be empty
 }
 

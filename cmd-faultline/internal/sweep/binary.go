@@ -32,6 +32,9 @@ type Binary struct {
 	Code     string // hash of the content, and of the accepted entries
 	Revision string // of the version control; empty without one
 
+	testdata string // hash of that folder; may be empty
+	inputs   string // hash of the files that the first seeds have read; may be empty
+
 	module string // directory with go.mod and the accepted entries; empty on a worker
 	bundle string // name of what workers elsewhere get
 	cache  string // directory of binaries with the simulated runtime; empty for the user's
@@ -73,6 +76,9 @@ func Build(ctx context.Context, packages, flags []string, into string) ([]*Binar
 			return nil, err
 		}
 		if b.Code, err = b.hash(); err != nil {
+			return nil, err
+		}
+		if b.testdata, err = hashTestdata(b.Dir); err != nil {
 			return nil, err
 		}
 		b.Revision = revision(ctx, b.Dir)

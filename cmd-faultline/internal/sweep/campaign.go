@@ -148,7 +148,7 @@ func (c *Campaign) openQueue(ctx context.Context, binaries []*Binary) (end func(
 	}
 	w := &Worker{Queue: c.Queue, Processes: c.Processes, Dir: dir, Say: c.Say, own: map[string]*Binary{}}
 	for _, b := range binaries {
-		w.own[b.Code] = b
+		w.own[b.version()] = b
 		if c.Queue.Shared() && ctx.Err() == nil {
 			if err := c.upload(ctx, b); err != nil {
 				closeAll()

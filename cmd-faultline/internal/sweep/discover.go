@@ -22,6 +22,9 @@ func (c *Campaign) discover(ctx context.Context, b *Binary, place string) error 
 	if err != nil || ctx.Err() != nil {
 		return err
 	}
+	if b.inputs, err = b.hashInputs(repositoryRoot(ctx, b.Dir)); err != nil {
+		return err
+	}
 	var seeded []string
 	for _, l := range p.lines {
 		if !slices.Contains(seeded, l.Test) {
@@ -83,7 +86,7 @@ func (c *Campaign) addIfFailing(ctx context.Context, b *Binary, name string) err
 
 // addTarget adds a test of a binary. lines has the results of its first seed. broken, unless nil, says why it cannot be run.
 func (c *Campaign) addTarget(b *Binary, name string, lines []protocol.Result, broken error) error {
-	t := &target{test: findings.Test{Package: b.Package, Name: name, Code: b.Code, Revision: b.Revision}, binary: b, broken: broken}
+	t := &target{test: findings.Test{Package: b.Package, Name: name, Code: b.version(), Revision: b.Revision}, binary: b, broken: broken}
 	t.searched = map[string]int{}
 	for _, l := range lines {
 		t.sitesDue = t.sitesDue || l.HasSites && (c.Seeds == 0 || c.Seeds >= leastSeedsForSearches)
