@@ -133,7 +133,8 @@ func TestBaselineWithoutSamplesNeverPasses(t *testing.T) {
 	output := childOutput(pattern)
 	wantOutput(t, output, isRed, "1 finding in 1 run\n", "panics: planted, in the first run")
 	wantOutput(t, childOutput(pattern, "FAULTLINE_SEED=1"), isRed, "planted")
-	_, told := accepting(t, nil)
+	output, told := accepting(t, nil)
+	wantOutput(t, output, protocol.UncheckedAttr)
 	acceptEntries(t, told.New)
 	wantOutput(t, childOutput(pattern), isRed, "so no run can be checked; fix that failure, even if it is accepted")
 }

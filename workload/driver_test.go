@@ -336,7 +336,8 @@ func TestAcceptedPanicOfEveryRunFails(t *testing.T) {
 		})
 		return
 	}
-	_, told := accepting(t, nil, "PANICS=always")
+	output, told := accepting(t, nil, "PANICS=always")
+	wantOutput(t, output, protocol.UncheckedAttr) // so faultline test accepts the panic, and not the test's failure
 	acceptEntries(t, told.New)
 	pattern := "^" + t.Name() + "$"
 	wantOutput(t, childOutput(pattern, "PANICS=always"), "--- FAIL: "+t.Name()+" ", "accepted failures have ended all runs before their checks")

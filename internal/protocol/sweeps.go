@@ -25,8 +25,12 @@ const OwnSimulation = "it starts a simulation of its own; run it with go test"
 // FindingAttr is the key of a test's attribute with the headline of one of its findings.
 const FindingAttr = "faultline.finding"
 
-// LateAttr is the key of a test's attribute that says that the test has missed its deadline. Its value is empty.
-const LateAttr = "faultline.late"
+// UncheckedAttr is the key of an attribute of a failed test. Its value says why the test has left out checks.
+// Such a failure cannot be accepted.
+const UncheckedAttr = "faultline.unchecked"
+
+// MissedDeadline is the value of [UncheckedAttr] for a test that go test -timeout has ended.
+const MissedDeadline = "it has missed its deadline, so a part of it has not run; raise -timeout"
 
 // HasSimulatedItself reports whether a test has started a simulation of its own, and was allowed to run it.
 func (o *Outcome) HasSimulatedItself() bool { return o.NotSimulated == OwnSimulation && o.RanNatively }

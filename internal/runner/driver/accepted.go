@@ -34,8 +34,15 @@ func (c *State) chooseFindings() error {
 
 // markIfLate tells faultline test that the deadline has ended the search, so that it never accepts that failure.
 func (s *Sweep) markIfLate() {
-	if protocol.SweepsReport() && s.T.Failed() && (s.late || s.isOverdue()) {
-		s.T.Attr(protocol.LateAttr, "")
+	if s.T.Failed() && (s.late || s.isOverdue()) {
+		s.markUnchecked(protocol.MissedDeadline)
+	}
+}
+
+// markUnchecked tells faultline test why it must not accept the failure of the test.
+func (s *Sweep) markUnchecked(reason string) {
+	if protocol.SweepsReport() {
+		s.T.Attr(protocol.UncheckedAttr, reason)
 	}
 }
 

@@ -113,6 +113,9 @@ func (s *Sweep) finish(t *testing.T, a *attempt) {
 			protocol.AskForCommands(s.Test.Name)
 		}
 		s.skipStalePin(t, j, r, x.SetupErr)
+		if x.BaselineFailure != nil {
+			s.markUnchecked(hasNoCheckedRun)
+		}
 		s.results(t, j, &run.Result{Failure: s.Summary.AddWrongSetup(j.name, j.pinned, x.SetupErr)})
 		t.Fatalf("faultline: the setup is wrong, nothing was run: %v", x.SetupErr)
 	}

@@ -12,6 +12,9 @@ import (
 
 // A workload judges a run at its end. If accepted failures end all runs before that, a pass would say nothing.
 
+// hasNoCheckedRun says why the failure of such a test cannot be accepted.
+const hasNoCheckedRun = "no run has reached its checks; fix the failure that ends the runs, or avoid it in the setup"
+
 // checkedRuns counts how far the runs of a workload have come.
 type checkedRuns struct {
 	cutShort   int  // by accepted failures
@@ -49,6 +52,7 @@ func (s *Sweep) failIfUnchecked() {
 	if s.checked.cutShort == 0 || s.checked.hasChecked || isPart || staysRed {
 		return
 	}
+	s.markUnchecked(hasNoCheckedRun)
 	s.T.Errorf("faultline: nothing was checked: accepted failures have ended all runs before their checks (%s); "+
 		"fix such a failure, or avoid it in the setup, or raise the budget if it is rare", human.Plural(s.checked.cutShort, "run"))
 }

@@ -65,7 +65,7 @@ func (c *coordinator) judgeNatively(function *node, tests []*nativeTest) {
 func failuresOf(own, all []*nativeTest) (failed []classify.NativeFailure) {
 	for _, t := range own {
 		if t.Status == protocol.Failed {
-			failed = append(failed, classify.NativeFailure{Test: t.Name, Output: t.output, IsLate: t.isLate()})
+			failed = append(failed, classify.NativeFailure{Test: t.Name, Output: t.output, Unchecked: t.whyUnchecked()})
 		}
 	}
 	explains := func(t *nativeTest) bool {
@@ -77,10 +77,18 @@ func failuresOf(own, all []*nativeTest) (failed []classify.NativeFailure) {
 	return failed
 }
 
-// isLate reports whether a test has missed its deadline. A search says so itself, and package testing ends any other test.
-func (t *nativeTest) isLate() bool {
-	isMark := func(a protocol.Attr) bool { return a.Key == protocol.LateAttr }
-	return slices.ContainsFunc(t.Attrs, isMark) || testoutput.HasTimedOut(t.output)
+// whyUnchecked says why a test has left out checks, or returns "". A search says so itself, and package testing ends any other
+// test at its deadline.
+func (t *nativeTest) whyUnchecked() string {
+	for _, a := range t.Attrs {
+		if a.Key == protocol.UncheckedAttr {
+			return a.Value
+		}
+	}
+	if testoutput.HasTimedOut(t.output) {
+		return protocol.MissedDeadline
+	}
+	return ""
 }
 
 // takeNativeResult replaces the result of a node that is set aside. It leaves failures to the caller.

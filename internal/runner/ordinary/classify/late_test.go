@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/hmdsefi/faultline/internal/finding"
+	"github.com/hmdsefi/faultline/internal/protocol"
 )
 
 func TestMissedDeadlineIsNeverAccepted(t *testing.T) {
@@ -12,7 +13,7 @@ func TestMissedDeadlineIsNeverAccepted(t *testing.T) {
 	if found := Native(failed, entry)[0]; len(found.By) == 0 {
 		t.Fatal("the entry does not cover its own failure")
 	}
-	failed[0].IsLate = true
+	failed[0].Unchecked = protocol.MissedDeadline
 	if found := Native(failed, entry)[0]; len(found.By) > 0 || found.Indistinct == "" {
 		t.Errorf("a missed deadline is covered by %v, or can be accepted: %q", found.By, found.Indistinct)
 	}

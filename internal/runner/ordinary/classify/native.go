@@ -20,7 +20,8 @@ import (
 type NativeFailure struct {
 	Test   string
 	Output string // what it has logged and printed
-	IsLate bool   // it has missed its deadline
+	// Unchecked says why it has left out checks, such as for its deadline. It may be empty.
+	Unchecked string
 }
 
 // complaint matches a line of a failing test that may say why it fails: the first line of an entry in its log, or a panic.
@@ -38,8 +39,8 @@ func Native(failed []NativeFailure, excuses []finding.Excuse) (list []protocol.E
 		if f.Message == finding.NoNativeError && strings.HasPrefix(f.Check, "Example") {
 			found.Headline = f.Check + " does not print what its Output comment says"
 		}
-		if slices.ContainsFunc(failed, func(t NativeFailure) bool { return t.IsLate }) {
-			found.Indistinct = "it has missed its deadline, so a part of it has not run; raise -timeout"
+		if i := slices.IndexFunc(failed, func(t NativeFailure) bool { return t.Unchecked != "" }); i >= 0 {
+			found.Indistinct = failed[i].Unchecked
 		}
 		for _, e := range excuses {
 			hasClass := e.Class == finding.Native || e.Class == finding.Alone // that test may not have run here before
