@@ -17,12 +17,15 @@ const goVersion = "1.27.0"
 // outside is the module that go.work leaves out, so that its dependencies reach nobody.
 const outside = "scripts"
 
+// systems has the tests of well-known systems. Each is a module of a user, which go.work leaves out so that nobody else downloads that system.
+const systems = "docs/examples/systems/"
+
 // checkModules holds go.work, each go.mod and each go.sum to the form that a
 // consumer can use.
 func checkModules(w *workspace.Workspace, files []string, r *report) {
 	checkWork(w, r)
 	for _, name := range files {
-		if strings.Contains("/"+name, "/testdata/") {
+		if strings.Contains("/"+name, "/testdata/") || strings.HasPrefix(name, systems) {
 			continue
 		}
 		switch path.Base(name) {

@@ -32,6 +32,9 @@ func parseTree(w *workspace.Workspace, files []string, r *report) ([]source, err
 		if path.Ext(name) != ".go" || strings.Contains("/"+name, "/testdata/") || strings.Contains("/"+path.Dir(name), "/_") {
 			continue
 		}
+		if strings.HasPrefix(name, systems) {
+			continue
+		}
 		module := w.ModuleOf(name)
 		if strings.HasPrefix(name, "scripts/") {
 			module = "scripts"
