@@ -25,6 +25,9 @@ func (o *runOptions) drawSearch(seed uint64) {
 	s := kernel.NewStream(seed, "go/policy")
 	o.odds = [choiceKinds]uint32{chooseSelect: 32768}
 	o.algorithm, o.visitStalls, o.after, o.library = inOrder, 0, false, 0
+	if o.stallLimit == keepsOrder {
+		return
+	}
 	family := s.Below(0, 4)
 	if o.stallLimit < 0 {
 		family = 0
@@ -41,6 +44,16 @@ func (o *runOptions) drawSearch(seed uint64) {
 	o.odds[chooseSwitch] = 32768 >> [...]uint{0, 1, 2, 2, 3, 3, 4, 5, 7, 9}[s.Below(4, 10)]
 	o.after, o.wakes, o.counts = s.Below(5, 4) == 0, s.Below(6, 2) == 0, true
 	o.library = [...]uint8{libraryEntries - 1, libraryEntries - 1, libraryEntries, libraryInner}[s.Below(7, 4)]
+}
+
+// keepsOrder is the limit on stalls that also allows no preemptions.
+const keepsOrder = -2
+
+// KeepOrder gives goroutines the default order and no stalls, whatever the seed. The order then does not depend on how
+// many operations they make that do not wait. Call it after [Runtime.LimitStalls], and before [Runtime.Run].
+func (r *Runtime) KeepOrder() {
+	r.options.stallLimit = keepsOrder
+	r.options.drawSearch(r.options.seed)
 }
 
 // AimStalls makes goroutines stall as often as any seed lets them, from a moment on. The run's seed still chooses the

@@ -114,7 +114,7 @@ func newRoot(s *session) *cobra.Command {
 	root.AddCommand(
 		initCommand(s), testCommand(s), showCommand(s), explainCommand(s), logsCommand(s), filesCommand(s), traceCommand(s), diffCommand(s), renderCommand(s), openCommand(s),
 		replayCommand(s), recheckCommand(s), debugCommand(s), shrinkCommand(s), scheduleCommand(s), pinCommand(s), reproCommand(s), listCommand(s), cleanCommand(s),
-		sweepCommand(s), workerCommand(s), findingsCommand(s), mcpCommand(s), determinismCommand(s), warmCommand(s), vetCommand(s), versionCommand(s), completionCommand(s),
+		mutateCommand(s), sweepCommand(s), workerCommand(s), findingsCommand(s), mcpCommand(s), determinismCommand(s), warmCommand(s), vetCommand(s), versionCommand(s), completionCommand(s),
 	)
 	return root
 }

@@ -98,7 +98,7 @@ func ownFlags(c *cobra.Command) []*pflag.Flag {
 
 // tasks groups the commands for the main help. The most used commands come first.
 var tasks = []struct{ title, commands string }{
-	{"Find bugs", "test init sweep findings worker"},
+	{"Find bugs", "test init sweep findings worker mutate"},
 	{"Understand a failure", "list explain show logs files open trace diff render"},
 	{"Reproduce a failure, and keep it as a test", "replay recheck debug shrink schedule pin repro"},
 	{"Check that runs repeat", "determinism vet"},

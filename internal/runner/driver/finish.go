@@ -163,6 +163,7 @@ func (s *Sweep) reportRun(t *testing.T, a *attempt) {
 		s.postpone(t, a)
 		return
 	}
+	s.mutation.failEarly(t, a)
 	isFinding := a.run.IsRepeatable() || failure.IsDataRace(a.run.Failure) || failure.IsTooBusy(a.run.Failure)
 	if isFinding && !s.isTold(a) && a.job.resume == nil {
 		s.findings.addTold(a)

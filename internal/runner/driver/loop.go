@@ -131,11 +131,13 @@ func (l *loop) attempt(t *testing.T, r *search.Run) *attempt {
 		return nil
 	default:
 		began, used := time.Now(), cputime.Used()
+		l.sweep.mutation.begin(a.job)
 		l.runHere(t, r, a)
 		a.took = time.Since(began)
 		l.pace.add(a.took)
 		l.diagnose(t, r, a)
 		cpu = time.Duration(float64(cputime.Used()-used) * (1 - a.freeShare))
+		l.sweep.mutation.note(r, a, cpu, l.isPortable(r))
 		if l.tellBaseline(r, a); l.isOver {
 			return nil
 		}

@@ -27,6 +27,7 @@ import (
 func (s *Sweep) results(t *testing.T, j job, x *run.Result) {
 	t.Helper()
 	noteReproduced(t, j.source)
+	s.mutation.fail(j, x, nil)
 	if s.Env.From != nil && s.Summary.NewlyMet { // a campaign may kill this process and still count its seeds
 		s.saveCoverage(t)
 	}

@@ -38,6 +38,7 @@ type Sweep struct {
 	futility futility
 	checked  checkedRuns
 	speed    speed
+	mutation *mutation // nil except under faultline mutate
 
 	jobs      jobs
 	onlyFinds bool // it looks for one failure, and reports no other
@@ -140,6 +141,7 @@ func (s *Sweep) Run() (unavailable *run.SkipError) {
 		return nil
 	}
 	s.unmet = s.aimedPattern()
+	s.observeMutation()
 	l := s.newLoop()
 	if !s.failsAgain() {
 		l.runAll()
@@ -179,6 +181,7 @@ func (s *Sweep) Run() (unavailable *run.SkipError) {
 	s.kind.Summarize(end)
 	s.saveCoverage(s.T)
 	s.findings.withdraw()
+	s.mutation.end()
 	return nil
 }
 

@@ -31,6 +31,12 @@ type request struct {
 	Candidate  *candidateRequest `json:",omitempty"` // the reply is a candidateReply
 }
 
+func requestOf(r *search.Run) request {
+	q := request{Run: r.Name.String(), Kind: r.Kind, Index: r.Index}
+	q.Experiment, _ = json.Marshal(r.Experiment) // it has only plain values
+	return q
+}
+
 func (r request) encode() []byte {
 	data, _ := json.Marshal(r) // it has only plain values and valid JSON
 	return data
@@ -112,12 +118,12 @@ func (w *worker) answer(r request) any {
 }
 
 // runOf returns the run that a request asks for.
-func (w *worker) runOf(r request) (asked *search.Run, err error) {
+func (c *State) runOf(r request) (asked *search.Run, err error) {
 	asked = &search.Run{Kind: r.Kind, Index: r.Index}
 	if asked.Name, err = artifact.ParseRun(r.Run); err != nil || r.Kind != search.Systematic {
 		return asked, err
 	}
-	if asked.Experiment, err = w.policy.Searches.Parse(asked.Name.Experiment); err != nil {
+	if asked.Experiment, err = c.policy.Searches.Parse(asked.Name.Experiment); err != nil {
 		return nil, err
 	}
 	return asked, json.Unmarshal(r.Experiment, asked.Experiment)
@@ -134,17 +140,22 @@ func (w *worker) judge(t *testing.T, r *search.Run, patience time.Duration) verd
 	if x.Failure == nil && x.SetupErr == nil && w.Env.Rerun == env.RerunAll {
 		x = w.runner.repeat(t, config, x)
 	}
+	took, cpu := time.Since(began), cputime.Used()-used
+	v := verdictAfter(x, search.OutcomeOf(r, x))
+	v.Took, v.CPU, v.Outcome.Fitting = took, cpu, w.policy.Searches.Fitting(r, x)
+	return v
+}
+
+// verdictAfter returns the verdict on a run that has ended, without its times.
+func verdictAfter(x *run.Result, o *search.Outcome) verdict {
 	v := verdict{
 		Timeout:    x.TimeoutReason != "",
 		WasOverdue: x.WasOverdue,
 		Baseline:   baselineKey(x),
 		End:        x.End,
 		Begun:      x.Begun,
-		Took:       time.Since(began),
-		CPU:        cputime.Used() - used,
-		Outcome:    search.OutcomeOf(r, x),
+		Outcome:    o,
 	}
-	v.Outcome.Fitting = w.policy.Searches.Fitting(r, x)
 	switch {
 	case x.SetupErr != nil:
 		v.Failure = x.SetupErr.Error()

@@ -2,7 +2,6 @@ package driver
 
 import (
 	"cmp"
-	"encoding/json"
 	"io"
 	"os"
 	"runtime"
@@ -89,6 +88,9 @@ func (l *loop) askWorkers(r *search.Run) *verdict {
 		l.Summary.SharedRuns++
 		return v
 	}
+	if v := l.sweep.mutation.verdictOn(r); v != nil && !l.mayJudgeOtherwise(v) {
+		return v
+	}
 	if !l.mayRunElsewhere(r) {
 		return nil
 	}
@@ -137,6 +139,11 @@ func (l *loop) mayRunElsewhere(r *search.Run) bool {
 	return l.Options.InProcessSeeds == 0 || l.Env.OnlySites()
 }
 
+// isPortable reports whether the plan needs no more of a run than a verdict has. The first seed shows what the system is.
+func (l *loop) isPortable(r *search.Run) bool {
+	return l.plan.Waiting() > 0 && (r.Kind == search.Systematic || r.Kind == search.Random && r.Index > 0)
+}
+
 // workersPayOff reports whether the runs have taken long enough for workers, and will go on for long enough.
 func (l *loop) workersPayOff() bool {
 	isLong := l.pace.took >= workersAfter && time.Duration(l.plan.Waiting()) > workersAfter/l.pace.perRun()
@@ -179,8 +186,8 @@ func (w *workers) callFor(r *search.Run, p *pool.Worker) callAhead {
 		delete(w.displaced, name)
 		return callAhead{name, call}
 	}
-	next := request{Run: name, Kind: r.Kind, Index: r.Index, Processors: w.processors, Patience: w.waits.patience}
-	next.Experiment, _ = json.Marshal(r.Experiment) // it has only plain values
+	next := requestOf(r)
+	next.Processors, next.Patience = w.processors, w.waits.patience
 	return callAhead{name, w.send(p, next)}
 }
 

@@ -51,6 +51,7 @@ type Config struct {
 	// SkipsRestart leaves out the clean restart with which a scenario checks that a state lasts.
 	SkipsRestart bool
 
+	InOrder    bool // goroutines get the default order and no stalls, whatever the seed
 	StopClocks bool // during the stalls of a replay, so that no timer overtakes a goroutine
 	Activities bool // note what each fault interrupts, see fault.Injector.Interrupted
 

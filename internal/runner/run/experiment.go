@@ -53,6 +53,7 @@ type Conditions struct {
 	OnlySurveys   bool // the run has no fault, and lists the calls for other runs
 	EndsHalfway   bool // the run has no fault, so a workload ends halfway between its first write and the quiet phase
 	SparesStopped bool // no fault starts a server that the test has stopped
+	HasNoFaults   bool // the run leaves out the test's script too
 	DrawsCore     bool // a workload may keep servers outside of the core, as it does in a seed
 
 	// Branches says from when on the run draws from other seeds.

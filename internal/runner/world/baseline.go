@@ -9,6 +9,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/choice"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/logs"
+	"github.com/hmdsefi/faultline/internal/runner/mutant"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/world/startup"
 	"github.com/hmdsefi/faultline/kernel"
@@ -74,6 +75,7 @@ func (e *execution) needsBaseline() bool {
 
 // makeBaseline adds the baseline with an outline to r.Baselines. It returns nil, or a run that has hung or has a wrong setup.
 func (r Recipe) makeBaseline(outline string, deadline time.Time) (broken *Result) {
+	defer mutant.Prepare()()
 	r.Config = run.Config{Seed: r.Seed, Display: r.Display, Silent: r.Display != logs.Labeled}
 	x := r.executeBaseline(outline, deadline)
 	if !x.IsBaseline {

@@ -12,6 +12,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/fate"
+	"github.com/hmdsefi/faultline/internal/runner/mutant"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/unit"
 	"github.com/hmdsefi/faultline/internal/runner/world/connections"
@@ -114,6 +115,7 @@ func (e *execution) needsFirstStart() bool {
 
 // makeFirstStart fills r.First. It returns nil, or a run that has hung or has a wrong setup.
 func (r Recipe) makeFirstStart(deadline time.Time) (broken *Result) {
+	defer mutant.Prepare()()
 	r.Config, r.isFirstStart = run.Config{Seed: startup.FirstSeed, Silent: true, Release: r.Release}, true
 	x := r.executeReseeded(deadline)
 	if x.TimeoutReason != "" || x.SetupErr != nil {

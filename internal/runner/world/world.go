@@ -219,7 +219,7 @@ func (e *execution) assemble(rt *simgo.Runtime, branches []kernel.Branch) {
 		Reseed:       r.Reseed,
 		Branches:     branches,
 		Unrestricted: opt.Unrestricted,
-		HasNoFaults:  r.isBaseline,
+		HasNoFaults:  r.isBaseline || e.conditions.HasNoFaults,
 		IsSmall:      run.IsSmall(r.Seed) || r.isForSmall,
 	}
 	e.Plan = plan.New(opt.Phases, source, e.Machines, e.Programs, e.Services)

@@ -213,6 +213,9 @@ func (p *Set) Configure(c run.Config, maxDelay time.Duration) {
 	}
 	p.Runtime.Silent = c.Silent
 	p.Runtime.LimitStalls(maxDelay)
+	if c.InOrder {
+		p.Runtime.KeepOrder()
+	}
 	if c.StopClocks {
 		p.Runtime.StopClocksInStalls(c.Replay.Choices)
 	}
