@@ -77,8 +77,8 @@ func (r *Runtime) noteAllocation(number uint32) (goesOn bool) {
 }
 
 // calledByStub returns the line in the function that the innermost stub of gRPC has called, unless that function is gRPC's
-// own. It looks behind generated wrappers. It also counts the stubs on the stack. An interceptor runs above one stub, and calls
-// the handler through a second one.
+// own. It looks behind generated wrappers, whose lines then follow. It also counts the stubs on the stack. An interceptor
+// runs above one stub, and calls the handler through a second one.
 func calledByStub() (lines []kernel.Frame, stubs int) {
 	const deepest = 128
 	var stack [deepest]uintptr
@@ -88,12 +88,13 @@ func calledByStub() (lines []kernel.Frame, stubs int) {
 			stubs++
 		}
 	}
-	i := slices.IndexFunc(all, isStub)
+	stub := slices.IndexFunc(all, isStub)
+	i := stub
 	for i > 0 && strings.HasSuffix(all[i-1].File, ".pb.go") {
 		i--
 	}
 	if i > 0 && !strings.Contains(all[i-1].File, "google.golang.org/grpc") {
-		lines = all[i-1 : i]
+		lines = all[i-1 : stub]
 	}
 	return lines, stubs
 }

@@ -104,6 +104,10 @@ func (l *laggard) replicate() {
 }
 
 func (l *laggard) get(w http.ResponseWriter, r *http.Request) {
+	if r.Header.Get("Signature") != r.URL.Path {
+		http.Error(w, "wrong signature", http.StatusForbidden)
+		return
+	}
 	if l.has("mute") && l.name == "n3" {
 		return
 	}
@@ -138,6 +142,11 @@ func (l *laggard) pass(to, from net.Conn) {
 	}
 }
 
+func signPath(_ workload.Call, r *http.Request) error {
+	r.Header.Set("Signature", r.URL.Path)
+	return nil
+}
+
 // TestLaggard is the test that [TestEncryptionHidesNothing] runs in processes of its own.
 func TestLaggard(t *testing.T) {
 	traits := strings.Fields(os.Getenv("LAGGARD"))
@@ -159,7 +168,7 @@ func TestLaggard(t *testing.T) {
 			Without:      workload.Progress | workload.Persistence,
 			LargestValue: 100,
 		}
-		api := workload.HTTP{TLS: mutualTLS(), Refusals: []int{http.StatusMisdirectedRequest}}
+		api := workload.HTTP{TLS: mutualTLS(), BeforeSend: signPath, Refusals: []int{http.StatusMisdirectedRequest}}
 		workload.Add(w, options, api.Keys("PUT /kv/{key}", "GET /kv/{key}"))
 	})
 }

@@ -157,7 +157,12 @@ func TestBootstrapIsReused(t *testing.T) {
 	joins := 0
 	observe(t, func(w *faultline.World) {
 		joins = 0
-		first := vault(w, "first").Ready(faultline.Answers(80, "/quorum"))
+		first := vault(w, "first").Ready(func(node string) error {
+			for faultline.Answers(80, "/quorum")(node) != nil { // as a call that waits for a leader
+				time.Sleep(time.Second)
+			}
+			return nil
+		})
 		vault(w, "peer").StartAfter(first.Nodes()...).AfterFirstStart(func(*faultline.Operator) error {
 			joins++
 			_ = bodyOf(http.Post("http://first/init", "", nil))

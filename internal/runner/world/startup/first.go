@@ -180,9 +180,18 @@ func (s *Phase) restoreDisks() {
 		if saved := s.First.disks[m.Name()]; saved != nil {
 			m.Disk.Restore(saved)
 		}
-		if others, waits := s.waiting[m]; waits && s.First.startsTogether && s.isServer(m) {
-			s.waiting[m] = slices.DeleteFunc(slices.Clone(others), s.isServer)
+		if _, waits := s.waiting[m]; waits && s.First.startsTogether && s.isServer(m) {
+			s.skipServers(m)
 		}
 	}
 	s.Programs.RestoreSteps(s.First.steps)
+}
+
+// skipServers lets a machine wait only for jobs and services. Without those it starts at once, because the probe of
+// another server may not return before then.
+func (s *Phase) skipServers(m *machines.Machine) {
+	if s.waiting[m] = slices.DeleteFunc(slices.Clone(s.waiting[m]), s.isServer); len(s.waiting[m]) == 0 {
+		delete(s.waiting, m)
+		m.Start()
+	}
 }
