@@ -24,8 +24,11 @@ func Complete(l finding.Location) finding.Location {
 			*line = finding.Line{}
 			continue
 		}
-		if line.File = PathOf(line.Place); line.File != "" {
-			line.Number, line.Function = NumberIn(line.Place), FunctionAt(line.Place, PathOf)
+		switch found := PathOf(line.Place); {
+		case found == "":
+			line.File = ""
+		case line.File == "" || line.File == found: // otherwise it has found another file with the same name
+			line.File, line.Number, line.Function = found, NumberIn(line.Place), FunctionAt(line.Place, PathOf)
 		}
 		if filepath.IsAbs(line.Place) {
 			line.Place = filepath.Base(line.Place)

@@ -5,6 +5,8 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+
+	"github.com/hmdsefi/faultline/internal/finding"
 )
 
 func TestReadSource(t *testing.T) {
@@ -32,5 +34,16 @@ func TestUsersFileComesBeforeDependencies(t *testing.T) {
 		if got := onlyUsersFile([]runtime.Frame{{File: other}, {File: "/shop/db.go"}}); got != want {
 			t.Errorf("beside %s the file is %q, want %q", other, got, want)
 		}
+	}
+}
+
+func TestCompleteKeepsAKnownFile(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("only the steps of ordinary programs have source lines")
+	}
+	_, _, number, _ := runtime.Caller(0)
+	known := finding.Line{Place: fmt.Sprint("source_test.go:", number), File: "/mod/lib@v1.0.0/source_test.go", Number: number}
+	if got := Complete(finding.Location{At: known}).At; got.File != known.File {
+		t.Errorf("the line is in %s, want %s", got.File, known.File)
 	}
 }
