@@ -118,17 +118,13 @@ func TestHoldBeforeStatement(t *testing.T) {
 		counter(w)
 		w.Script(likely[0].Fault)
 	}))
-	var responses []string
-	for r := range out.World.Sim().Records() {
-		packet, _ := fact.Sent.Of(&r)
-		for _, m := range packet.Messages {
-			if m.Kind == fact.Response {
-				responses = append(responses, fmt.Sprintf("%s %s: %s", r.Node, m.Asked, m.Text))
-			}
+	got := ""
+	for _, s := range factsOf(out, fact.Statements) {
+		if strings.HasPrefix(s.Brief, "SELECT v FROM t") {
+			got += fmt.Sprintf("%s: %s; ", s.For.Text, s.Result)
 		}
 	}
-	slices.Sort(responses)
-	if got, want := strings.Join(responses, "; "), "app PUT /a: 201; app PUT /b: 201"; got != want {
+	if want := "PUT /a: v=0; PUT /b: v=0; "; got != want {
 		t.Errorf("no update is lost: got %s, want %s", got, want)
 	}
 }
