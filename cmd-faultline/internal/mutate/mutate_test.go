@@ -13,6 +13,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hmdsefi/faultline/internal/accepted"
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
@@ -120,6 +122,47 @@ func TestKnownFailureCatchesNothing(t *testing.T) {
 	}
 }
 
+func TestAcceptedFailureCatchesNothing(t *testing.T) {
+	o := options(t, "store", "TestFull", `server\.write`)
+	o.Dir = asModule(t, o.Dir)
+	p, err := load(t.Context(), &o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	suite := protocol.Suite{Reports: filepath.Join(t.TempDir(), "reports"), Accept: true}
+	t.Run("accept", func(t *testing.T) { // as faultline test --accept would, with the mutant
+		for _, setting := range suite.ForSweeps() {
+			name, value, _ := strings.Cut(setting, "=")
+			t.Setenv(name, value)
+		}
+		if err := Test(t.Context(), o, mutantOf(t, &Report{Mutants: p.mutants()}, syncOfJournal).ID, t.Output()); err != nil {
+			t.Fatal(err)
+		}
+	})
+	reports, _, err := protocol.ReadLines[protocol.Report](suite.Reports, 0)
+	var file accepted.File
+	for _, r := range reports {
+		if r.Sweep == nil {
+			continue
+		}
+		for _, signature := range r.Sweep.New {
+			file.Entries = append(file.Entries, accepted.Entry{Package: p.test.ImportPath, Test: "TestFull", Class: finding.OfRun, Signature: signature})
+		}
+	}
+	if err := errors.Join(err, accepted.Write(o.Dir, file)); err != nil {
+		t.Fatal(err)
+	}
+	expect(t, judged(t, o), map[string]Result{syncOfJournal: Unnoticed})
+}
+
+func TestBugOfOriginalCatchesNothing(t *testing.T) {
+	r := judged(t, options(t, "store", "TestRareBug", `server\.measure`))
+	m := mutantOf(t, r, "s.served++")
+	if m.Result == Caught || len(m.Bugs) != 1 || !strings.Contains(r.Summary(), "FAULTLINE_SCHEDULE="+m.Bugs[0].Schedule) {
+		t.Errorf("the mutant is %s, and the report is:\n%s", m.Evidence(), r.Summary())
+	}
+}
+
 // asModule copies a package into a module of its own, which joins a copy of our workspace. A command below our own
 // import path would count as a part of the simulator.
 func asModule(t *testing.T, pkg string) string {
@@ -133,7 +176,7 @@ func asModule(t *testing.T, pkg string) string {
 	work = append(bytes.ReplaceAll(work, []byte("./"), []byte(root+"/")), "use .\n"...)
 	err = errors.Join(
 		os.CopyFS(dir, os.DirFS(pkg)),
-		os.WriteFile(filepath.Join(dir, "go.mod"), []byte("module example.com/echo\n\ngo 1.27.0\n"), 0o600),
+		os.WriteFile(filepath.Join(dir, "go.mod"), []byte("module example.com/fixture\n\ngo 1.27.0\n"), 0o600),
 		os.WriteFile(filepath.Join(dir, "go.work"), work, 0o600),
 	)
 	sums, _ := os.ReadFile(filepath.Join(root, "go.work.sum")) // a workspace may need none

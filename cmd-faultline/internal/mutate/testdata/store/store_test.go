@@ -2,6 +2,7 @@ package store
 
 import (
 	"errors"
+	"os"
 	"testing"
 	"time"
 
@@ -16,6 +17,7 @@ type variant struct {
 	noCrash    bool
 	noCounter  bool
 	hasOwnFlaw bool // a check fails in each run with a restart, whatever the store does
+	hasRareBug bool // see rareBug
 }
 
 func TestFull(t *testing.T)           { run(t, variant{}) }
@@ -23,6 +25,7 @@ func TestWithoutPromise(t *testing.T) { run(t, variant{without: workload.Persist
 func TestWithoutFault(t *testing.T)   { run(t, variant{noCrash: true}) }
 func TestWithoutCounter(t *testing.T) { run(t, variant{noCounter: true}) }
 func TestFlawed(t *testing.T)         { run(t, variant{without: workload.Persistence, hasOwnFlaw: true}) }
+func TestRareBug(t *testing.T)        { run(t, variant{hasRareBug: true}) }
 
 func run(t *testing.T, v variant) {
 	faultline.Run(t, faultline.Options{Seeds: 6, Duration: 2 * time.Second}, func(w *faultline.World) {
@@ -36,6 +39,9 @@ func run(t *testing.T, v variant) {
 		if v.hasOwnFlaw {
 			w.Final("no restart", func() error { return restarts(server) })
 		}
+		if v.hasRareBug {
+			w.Final("no rare bug", func() error { return rareBug(server) })
+		}
 		keys, counter := workloads()
 		opt := workload.Options{Without: v.without, LargestValue: 16, Within: time.Minute}
 		if v.noCounter {
@@ -47,8 +53,18 @@ func run(t *testing.T, v variant) {
 }
 
 func restarts(n *faultline.Node) error {
-	if n.Boot() > 2 {
+	if n.Boot() > 1 {
 		return errors.New("the store has restarted")
+	}
+	return nil
+}
+
+// rareBug stands for a bug that no seed shows, until a harmless mutant leads to its schedule. That mutant stops the
+// count of requests.
+func rareBug(n *faultline.Node) error {
+	s, isUp := faultline.Program[*server](n)
+	if isUp && s.served == 0 || os.Getenv("FAULTLINE_SCHEDULE") != "" {
+		return restarts(n)
 	}
 	return nil
 }
