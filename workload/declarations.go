@@ -64,8 +64,10 @@ func (t *test) checkQuorum(field string, quorum int) error {
 
 // Retention declares when a [Stream] may discard a change. Any one of its limits allows that. Without a Retention, a subscriber
 // that is told of a compaction has lost confirmed writes.
+//
+// The first run takes a change close to each limit. It pauses all servers for a long wait, as for [Deduplicated].
 type Retention struct {
-	// Changes is how many of its latest changes the system keeps at least. It may be 0.
+	// Changes is how many of its latest changes the system keeps at least, up to 10,000. It may be 0.
 	Changes int
 	// Age is how long it keeps a change at least. It may be 0. Subtract what the faults may add to a server's clock.
 	Age time.Duration
@@ -81,6 +83,8 @@ func (r Retention) addTo(t *test) error {
 		return errors.New("Retention is empty; set Changes, Age or Until")
 	case r.Changes < 0:
 		return fmt.Errorf("Retention.Changes is %d; it must not be negative", r.Changes)
+	case r.Changes > spec.MostRetained:
+		return fmt.Errorf("Retention.Changes is %d, and no run can test more than %d; lower the system's limit in the test", r.Changes, spec.MostRetained)
 	}
 	t.Spec.Retention = spec.Retention(r)
 	return checkDuration("Retention.Age", r.Age, longestOption)

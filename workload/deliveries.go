@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"math"
 	"slices"
 	"time"
 
@@ -123,7 +122,12 @@ func (s *stream) judgeEnd(since int, isHealed bool) *anomaly.Anomaly {
 	if !isHealed && slices.ContainsFunc(f.receiving, isNew) {
 		return nil
 	}
-	isStarting := slices.ContainsFunc(s.subscribers, func(sub *subscriber) bool { return sub.isStarting })
+	isStarting := false
+	for _, sub := range s.subscribers {
+		c := f.latest[sub.name]
+		sub.isDone = isHealed && !sub.isStarting && c != nil && slices.ContainsFunc(c.changes, isNew)
+		isStarting = isStarting || sub.isStarting
+	}
 	for _, c := range f.current() {
 		if isStarting || !slices.ContainsFunc(c.changes, isNew) {
 			return f.silence(c, f.writes[len(f.writes)-1])
@@ -307,97 +311,6 @@ func (f *feed) judgeGap(c *chain, at int64) *anomaly.Anomaly {
 		harm = "a subscriber misses a delete"
 	}
 	return disorderOfChanges(harm, anomaly.Contradicts(fmt.Sprintf("%s has skipped %v", passed.Process, received(change)), change.Value, skipped, passed))
-}
-
-// judgeCompactions demands that the declared retention allows each gap that a server has called a compaction.
-func (f *feed) judgeCompactions(in check.Input) *anomaly.Anomaly {
-	afterGaps := slices.DeleteFunc(slices.Clone(f.chains), func(c *chain) bool { return ops.ArgumentsOf[subscription](c.first).skipped == 0 })
-	for i, c := range afterGaps {
-		skipped := ops.ArgumentsOf[subscription](c.first).skipped
-		for _, write := range slices.Backward(f.writes) {
-			at := f.positionOf(write)
-			isInGap := skipped <= at && at < c.from()
-			wasNeverSeen := i == len(afterGaps)-1 && at == 0 && in.Readings != nil && f.isPassedOver(write) // any gap may have it
-			mustLast := write.Status == history.OK && write.Return.Event < c.first.Invoke.Event && in.MustLast(write)
-			if (isInGap || wasNeverSeen) && mustLast && !f.mayDiscard(in, write, c.first) {
-				claim := fmt.Sprintf("%s was told that the changes before position %d are compacted", c.first.Process, c.from())
-				err := fmt.Errorf("%w\nif that is by design, pass this to workload.Add: %s",
-					anomaly.Contradicts(claim, valueOf(write), write, cmp.Or(c.previous, c.first)), f.retentionFor(in, write, c.first))
-				return &anomaly.Anomaly{Check: anomaly.InOrder, Harm: discardedChange, Err: fmt.Errorf("%s\n%w", discardedChange, err)}
-			}
-		}
-	}
-	return nil
-}
-
-// isPassedOver reports whether a subscriber has got a later change than a write with a value.
-func (f *feed) isPassedOver(write *history.Operation) bool {
-	return publishFunction.Is(write) && slices.ContainsFunc(f.receiving, func(receipt *history.Operation) bool { return f.isBefore(write, receipt) })
-}
-
-const discardedChange = "a server has discarded a change that it must keep"
-
-// mayDiscard reports whether the retention lets a server discard a write before a subscription begins.
-func (f *feed) mayDiscard(in check.Input, write, subscription *history.Operation) bool {
-	r := in.Spec.Retention
-	return r.Changes > 0 && f.changesBetween(in, write, subscription) >= r.Changes ||
-		r.Age > 0 && subscription.Invoke.Time-write.Invoke.Time >= r.Age ||
-		slices.ContainsFunc(adminBetween(in, write, subscription), func(op *history.Operation) bool { return op.Function == r.Until })
-}
-
-// changesBetween returns how many changes may have followed a write before a subscription. Workloads may share their positions.
-func (f *feed) changesBetween(in check.Input, write, subscription *history.Operation) (count int) {
-	if f.AtLeastOnce {
-		return f.positionsBetween(write, subscription)
-	}
-	latest := f.positionOf(write)
-	for _, op := range in.History.All {
-		function := ops.FunctionOf(op)
-		isChange := function.IsWrite || function.Removes || len(ops.ValuesIn(op)) > 0
-		if isChange && op != write && mayComeBetween(op, write, subscription) {
-			count++
-			if function.Workload == f.Name() {
-				latest = max(latest, f.positionOf(op))
-			}
-		}
-	}
-	if f.positionOf(write) == 0 {
-		return count
-	}
-	return max(count, int(latest-f.positionOf(write)))
-}
-
-// positionsBetween is like [feed.changesBetween] for a stream with copies, which no client can count. The position of a later write
-// bounds their number.
-func (f *feed) positionsBetween(write, resumed *history.Operation) int {
-	at := cmp.Or(f.positionOf(write), ops.ArgumentsOf[subscription](resumed).skipped)
-	for _, later := range f.writes {
-		if later.Invoke.Event > resumed.Invoke.Event && f.positionOf(later) > 0 {
-			return int(f.positionOf(later) - 1 - at)
-		}
-	}
-	return math.MaxInt
-}
-
-// adminBetween returns the administrative operations that may have taken effect after a write, and before a subscription.
-func adminBetween(in check.Input, write, subscription *history.Operation) []*history.Operation {
-	return slices.DeleteFunc(slices.Clone(in.History.Admin), func(op *history.Operation) bool {
-		_, hasTarget := ops.InputOf(op).Args.(ops.Target)
-		return !hasTarget || !mayComeBetween(op, write, subscription)
-	})
-}
-
-func mayComeBetween(op, first, last *history.Operation) bool {
-	isOver := op.Status == history.Fail || op.Status == history.OK && op.Return.Event < first.Invoke.Event
-	return !isOver && op.Invoke.Event < last.Invoke.Event
-}
-
-// retentionFor returns a declaration that would allow a server to discard a write.
-func (f *feed) retentionFor(in check.Input, write, subscription *history.Operation) string {
-	if admin := adminBetween(in, write, subscription); len(admin) > 0 {
-		return fmt.Sprintf("workload.Retention{Until: %q}", admin[len(admin)-1].Function)
-	}
-	return fmt.Sprintf("workload.Retention{Changes: %d}, with the system's own limit", max(f.changesBetween(in, write, subscription), 1))
 }
 
 // isBefore reports whether a write had returned before the write of a received change began.

@@ -144,12 +144,11 @@ func TestStallAfterARestartFails(t *testing.T) {
 	}
 }
 
-// rateLimited admits one call in some time, and refuses the others. It counts reads only if its refusal is definite, and it
-// never counts the polls of subscribers.
+// rateLimited admits one call in some time, and refuses the others. It counts reads only if its refusal is definite.
 func rateLimited(every time.Duration, refusal reply) func(*front, command) reply {
 	var next time.Duration
 	return func(f *front, c command) reply {
-		if kindOfWrite(c) != "" || refusal.Refusal != "" && c.Do != "fetch" {
+		if kindOfWrite(c) != "" || refusal.Refusal != "" {
 			if f.now() < next {
 				return refusal
 			}
@@ -166,6 +165,9 @@ func TestRateLimitIsNoStall(t *testing.T) {
 			t.Run(fmt.Sprint(c.workload, "/", refusal.Refusal, refusal.Failure), func(t *testing.T) {
 				// A step of the liveness rule has many more calls than the bound has room for.
 				opt := workload.Options{Takeover: 10 * time.Second, Within: 20 * time.Second, LargestValue: 256}
+				if c.workload == "stream" { // four subscribers must each get the last write
+					opt.Within = 10 * time.Minute
+				}
 				wantVerdict(t, 1, "", func(w *faultline.World) {
 					workload.Add(w, opt, addElected(w, 3, kindsOfFollower[(i+k)%3], rateLimited(15*time.Second, refusal)).workloads(c.workload)...)
 					w.Faults(fault.Default().Only(fault.Pause))

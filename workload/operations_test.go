@@ -91,7 +91,6 @@ func TestOperations(t *testing.T) {
 	}
 }
 
-// TestOperatorKeepsASpareWaiting has no fault that could delay the operator.
 // Clients do not call the coordinator, so it is no part of the majority that a removal changes.
 func TestMembersAndACoordinator(t *testing.T) {
 	faultline.Run(t, faultline.Options{Seeds: 30}, func(w *faultline.World) {
@@ -101,6 +100,17 @@ func TestMembersAndACoordinator(t *testing.T) {
 	})
 }
 
+// The coordinator has no vote. So if clients call it, the quorum is three of the four servers, also after a removal.
+func TestMembersAndACalledCoordinator(t *testing.T) {
+	faultline.Run(t, faultline.Options{Seeds: 15}, func(w *faultline.World) {
+		_, workloads := addCallbackServers(w, blueprint{spares: 1, needsCoordinator: true})
+		needs := workload.Needs{Servers: []string{"coordinator"}, Quorum: 3}
+		workload.Add(w, workload.Options{Takeover: 4 * time.Second}, append(workloads, needs)...)
+		w.Faults(slices.Concat(fault.Default().Only(fault.Kill, fault.Isolate, fault.Pause), fault.Operations()))
+	})
+}
+
+// TestOperatorKeepsASpareWaiting has no fault that could delay the operator.
 func TestOperatorKeepsASpareWaiting(t *testing.T) {
 	faultline.ExpectFailure(t, faultline.Options{Seeds: 30}, converges, func(w *faultline.World) {
 		workload.Add(w, workload.Options{Takeover: 4 * time.Second}, addCallbackFleet(w, blueprint{spares: 1, foundsIfKeptWaiting: true})...)

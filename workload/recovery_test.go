@@ -72,7 +72,7 @@ func TestEachServerMustRecover(t *testing.T) {
 			return f.apply(c)
 		}
 	}
-	const lost = "a server does not respond to reads"
+	const lost = "a server does not serve reads"
 	for name, c := range map[string]struct {
 		serve func(*front, command) reply
 		want  string
@@ -94,7 +94,7 @@ func TestEachServerMustRecover(t *testing.T) {
 				return reply{Failure: "bad gateway"}
 			}
 			return f.apply(c)
-		}, "a server does not respond to writes"},
+		}, "a server does not serve writes"},
 		"deletes fail": {failsAfterRestart("delete", reply{Failure: "internal error"}), "no server confirms a write"},
 		"swaps fail":   {failsAfterRestart("cas", reply{Failure: "internal error"}), "no server confirms a write"},
 		"one key stays locked": {func(f *front, c command) reply {
@@ -179,7 +179,7 @@ func TestServerMayStopOnDestroyedData(t *testing.T) {
 	}{
 		{corruption, false, ""},
 		{corruption, true, "the replicas converge"},
-		{killOf("n3"), false, "a server does not respond to reads"},
+		{killOf("n3"), false, "a server does not serve reads"},
 	} {
 		wantVerdict(t, 1, c.want, func(w *faultline.World) {
 			s := addFronts(w, func(f *front, cmd command) reply {
@@ -333,7 +333,7 @@ func TestProgressCanFail(t *testing.T) {
 }
 
 func TestStallFailsAtItsDeadline(t *testing.T) {
-	wantVerdict(t, 1, "no server responds to reads 10s after the faults", func(w *faultline.World) {
+	wantVerdict(t, 1, "no server serves reads 10s after the faults", func(w *faultline.World) {
 		s := addFronts(w, func(f *front, c command) reply {
 			if f.now() > 3*time.Second && f.node.Sim().Node("client") == nil { // not in the first run
 				return reply{Refusal: "no leader"}

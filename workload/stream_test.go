@@ -63,7 +63,7 @@ func TestOnlyARetentionAllowsAGap(t *testing.T) {
 		{nil, "if that is by design, pass this to workload.Add: workload.Retention{Changes: "},
 		{[]workload.Workload{workload.Retention{Changes: 10}}, ""},
 		{[]workload.Workload{workload.Retention{Changes: 1000}}, discarded},
-		{[]workload.Workload{workload.Retention{Age: time.Hour}}, discarded},
+		{[]workload.Workload{workload.Retention{Age: time.Minute}}, discarded},
 		{[]workload.Workload{workload.Retention{Age: time.Millisecond}}, ""},
 	} {
 		wantVerdict(t, 3, c.want, func(w *faultline.World) {

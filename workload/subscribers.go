@@ -14,12 +14,14 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/workload/internal/client"
 	"github.com/hmdsefi/faultline/workload/internal/ops"
+	"github.com/hmdsefi/faultline/workload/internal/spec"
 	"github.com/hmdsefi/faultline/workload/internal/traffic"
 )
 
 // subscriber is a client that follows a [Stream] for a whole run. Its fields change only within the simulator.
 type subscriber struct {
 	*stream
+	name  string // of its client
 	home  string // the server at which it begins
 	roams bool   // it leaves healthy servers, and sometimes goes back to an old position
 	draws kernel.Seq
@@ -39,6 +41,7 @@ type subscriber struct {
 	mustStartOver bool
 	isStarting    bool // it must start over, or has not subscribed since
 	staysHome     bool
+	isDone        bool // it has got the last write that it needs, so it polls no more
 }
 
 // AddClients adds a subscriber for each server, and one that roams.
@@ -102,29 +105,35 @@ func (sub *subscriber) drawSpeed() {
 }
 
 func (sub *subscriber) run(me *client.Client) {
-	me.Simulator(sub.drawSpeed)
+	me.Simulator(func() {
+		sub.name = me.Node.Node().Name()
+		sub.drawSpeed()
+	})
 	for idleSince := me.Now(); ; {
 		err := sub.subscribe(me)
-		var pause time.Duration
 		me.Simulator(func() {
 			if sub.hasRead || sub.mustStartOver {
 				idleSince = me.Now()
 			}
 			sub.prepareNext(err)
-			pause = pauseOfSubscriber(me, me.Now()-idleSince)
 		})
-		me.Sleep(pause)
+		for mustWait := true; mustWait; {
+			var pause time.Duration
+			me.Simulator(func() { pause = pauseOfSubscriber(me, me.Now()-idleSince) })
+			me.Sleep(pause)
+			me.Simulator(func() { mustWait = me.IsReserved || sub.isDone })
+		}
 	}
 }
 
 // pauseOfSubscriber grows while a subscriber gets no change. After the faults it grows further, and varies. So polls do not use
-// up a rate limit that the patient client or another subscriber is waiting for.
+// up a rate limit that another subscriber is waiting for.
 func pauseOfSubscriber(me *client.Client, idle time.Duration) time.Duration {
-	pause := max(me.Pace.Tick, idle/8)
+	pause := max(me.Pace.Tick, idle/spec.SubscriberPauses)
 	if pause <= me.Pace.Timeout || me.Now() < me.Quiet() {
 		return min(pause, me.Pace.Timeout)
 	}
-	pause = min(pause, max(me.Pace.Timeout, me.Spec.Deadline()/16))
+	pause = min(pause, max(me.Pace.Timeout, me.Spec.Deadline()/spec.ShortPauses))
 	return pause - time.Duration(me.Parts.Sim.Stream("workload/polls").Below(uint64(me.Now()), uint64(pause/2)))
 }
 

@@ -221,10 +221,9 @@ func quotedLines(x *run.Result, f run.Fate) []string {
 	if x.IsBaseline && f.Damage != finding.Panic {
 		return all
 	}
-	isAdvice := func(line string) bool { return strings.HasPrefix(line, run.AdvicePrefix) }
-	lines := slices.DeleteFunc(callLines(f), isAdvice)
-	if i := slices.IndexFunc(all, isAdvice); i >= 0 {
-		lines = append(lines, all[i])
+	lines := callLines(f)
+	if f.Advice != "" && !slices.Contains(lines, f.Advice) {
+		lines = append(lines, f.Advice)
 	}
 	return lines
 }

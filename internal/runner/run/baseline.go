@@ -15,6 +15,3 @@ const BaselineName = "baseline"
 func IsBaselineSchedule(s *fault.Schedule) bool {
 	return s != nil && slices.ContainsFunc(s.Choices, func(c kernel.Choice) bool { return c.Point == choice.Baseline })
 }
-
-// AdvicePrefix begins the line of a workload's failure that says how to declare the behavior.
-const AdvicePrefix = "if that is by design, "

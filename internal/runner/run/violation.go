@@ -18,6 +18,7 @@ type Violation struct {
 	Workload       string // such as "Keys"; empty if the promise is about the whole system
 	Check, Message string // as in a failure
 	Harm           string // such as "a read is stale"
+	Advice         string // the line of the message that says how to declare the behavior; may be empty
 	Damage         finding.Damage
 	Servers        []string   // that clients call
 	Members        int        // the fewest of the servers that can have been members at one time

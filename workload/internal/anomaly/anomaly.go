@@ -66,6 +66,25 @@ func (a *Anomaly) IsLike(other *Anomaly) bool {
 	return a.Check == other.Check && a.Harm == other.Harm && a.Workload == other.Workload
 }
 
+// Advised is the error of a broken promise, with the line that would declare this behavior.
+type Advised struct {
+	Err error
+	// Advice is like "pass this to workload.Add: workload.Needs{Quorum: 3}".
+	Advice string
+}
+
+// Declarable returns an [Advised] for an argument of workload.Add.
+func Declarable(err error, argument string) Advised {
+	return Advised{err, "pass this to workload.Add: " + argument}
+}
+
+// Line returns the last line of the message.
+func (a Advised) Line() string { return "if that is by design, " + a.Advice }
+
+func (a Advised) Error() string { return a.Err.Error() + "\n" + a.Line() }
+
+func (a Advised) Unwrap() error { return a.Err }
+
 // Contradiction is the error of a check that two operations fail together.
 type Contradiction struct {
 	Claim   string

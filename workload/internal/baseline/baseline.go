@@ -128,6 +128,7 @@ func (r *Run) run(phase time.Duration) {
 		r.trySizes,
 		r.recover,
 		r.tryWindows,
+		r.tryLimits,
 		r.tryShrinking,
 		r.measureOutsideOfTest,
 		r.tryPowerLoss,

@@ -69,6 +69,11 @@ func (r *Run) awaitShards() {
 		}
 	}
 	r.result.Start = slices.Max(append(p.Waits, r.result.Start))
+	for _, w := range r.Workloads {
+		if r.found == nil {
+			r.Find(r.result.Usual.ObserveTurns(p, w))
+		}
+	}
 }
 
 // coreTrials returns the servers to leave out, trial by trial. Together the trials have each server, and each pair of servers that

@@ -88,9 +88,8 @@ func (r *Run) tryWindows() {
 	}
 	slices.SortStableFunc(sent, func(a, b *ops.Sent) int { return cmp.Compare(windowOf(a), windowOf(b)) })
 	for _, w := range sent {
-		// The margin is for clocks that drift, and for the recovery from a pause.
-		margin := min(windowOf(w)/2, max(windowOf(w)/16, r.Pace.Usual))
-		if !r.passTimeUntil(w.First.Invoke.Time+windowOf(w)-margin, w) {
+		margin, ok := r.AwaitEndOf(w.First, r.Spec.Windows[w.Function.Workload], "the window of Deduplicated")
+		if !ok {
 			continue
 		}
 		mayRepeat := func() bool {
@@ -117,38 +116,62 @@ func (r *Run) tryWindows() {
 	}
 }
 
-// passTimeUntil waits for a time at which a request is old, and reports whether it could. Hours of heartbeats would cost minutes,
-// so it pauses all servers for a long wait. Their clocks go on.
-func (r *Run) passTimeUntil(at time.Duration, w *ops.Sent) bool {
-	const longestCheapWait = time.Minute
-	wait, window := at-r.Now(), r.Spec.Windows[w.Function.Workload]
-	switch {
-	case wait > longestCheapWait && r.HasFaults(fault.Pause):
-		var paused []*kernel.Node
-		liveness.Strike(r.Client, func() {
-			paused = slices.DeleteFunc(r.All(), func(n *kernel.Node) bool { return n.State() != kernel.Up })
-			for _, server := range paused {
-				server.Pause()
-			}
-		})
-		r.Sleep(wait)
-		liveness.Strike(r.Client, func() {
-			for _, server := range paused {
-				server.Resume()
-			}
-		})
-		r.Sleep(min(2*r.Pace.Takeover, wait/32)) // their timers have all expired
-	case wait <= spec.DefaultDeadline:
-		r.Sleep(max(wait, 0))
-	case window > 0:
-		const format = "no run can test that %s remembers a request for %v, because the servers would have to be paused for that time; " +
-			"add a rule for fault.Pause, or let the system and Deduplicated have a window of at most %v"
-		r.Fail(fmt.Errorf(format, w.Function.Workload, window, spec.DefaultDeadline))
-		return false
-	default:
-		return false
+// Limited is a workload with promises that last only up to a limit.
+type Limited interface {
+	// TryLimits takes the system close to those limits.
+	TryLimits(r *Run)
+}
+
+func (r *Run) tryLimits() {
+	for _, w := range r.Workloads {
+		if limited, ok := w.(Limited); ok {
+			limited.TryLimits(r)
+		}
 	}
-	return true
+}
+
+// AwaitEndOf waits until a margin before the end of a call's lifetime, and reports whether it could. A lifetime of 0 means
+// forever. name says where the test has set it.
+//
+// Hours of heartbeats would cost minutes, so it pauses all servers for a long wait. Their clocks go on.
+func (r *Run) AwaitEndOf(call *history.Operation, lifetime time.Duration, name string) (margin time.Duration, ok bool) {
+	const longestCheapWait = time.Minute
+	if r.HasFailed() {
+		return 0, false
+	}
+	age := cmp.Or(lifetime, spec.Forever)
+	margin = min(age/2, max(age/16, 4*r.Pace.Timeout)) // for a call, and for clocks that drift
+	at := call.Invoke.Time + age - margin
+	switch wait := at - r.Now(); {
+	case wait > longestCheapWait && r.HasFaults(fault.Pause):
+		r.pauseAll(wait - min(r.Pace.Usual, wait/2)) // they must recover, because their timers have all expired
+	case wait > spec.DefaultDeadline && lifetime > 0:
+		const format = "%s is %v, and no run can test that, because the servers would have to be paused for that time; " +
+			"add a rule for fault.Pause, or let the system and the test have a limit of at most %v"
+		r.Fail(fmt.Errorf(format, name, lifetime, spec.DefaultDeadline))
+		return 0, false
+	case wait > spec.DefaultDeadline:
+		return 0, false
+	}
+	r.Sleep(max(at-r.Now(), 0))
+	return margin, true
+}
+
+// pauseAll pauses the servers that run for some time.
+func (r *Run) pauseAll(d time.Duration) {
+	var paused []*kernel.Node
+	liveness.Strike(r.Client, func() {
+		paused = slices.DeleteFunc(r.All(), func(n *kernel.Node) bool { return n.State() != kernel.Up })
+		for _, server := range paused {
+			server.Pause()
+		}
+	})
+	r.Sleep(d)
+	liveness.Strike(r.Client, func() {
+		for _, server := range paused {
+			server.Resume()
+		}
+	})
 }
 
 // tryPowerLoss finds callback servers that keep their data outside the simulation, where no fault can reach it.

@@ -61,9 +61,10 @@ func (r *Run) findCapacity(w Sizable) (room ops.Capacity) {
 		if !isConfirmed {
 			refused = size
 		} else if found := r.read(w, value); found != nil {
-			const advice = "%w\nthe system has confirmed a value of %s bytes before\n" +
-				"if that is by design, add this to workload.Options: LargestValue: %d"
-			found.Err = fmt.Errorf(advice, found.Err, human.Grouped(size), max(room.Largest, ops.SmallestLargeValue))
+			found.Err = anomaly.Advised{
+				Err:    fmt.Errorf("%w\nthe system has confirmed a value of %s bytes before", found.Err, human.Grouped(size)),
+				Advice: fmt.Sprint("add this to workload.Options: LargestValue: ", max(room.Largest, ops.SmallestLargeValue)),
+			}
 			r.Find(found)
 			return room
 		} else {

@@ -26,6 +26,9 @@ type Set struct {
 	Pace    Pace
 	// Running is how many calls have not returned.
 	Running int
+	// IsReserved says that the patient client waits for a call to succeed. Other clients then begin no calls, because those
+	// could use up a rate limit.
+	IsReserved bool
 
 	network  *network
 	count    int

@@ -66,6 +66,9 @@ func (s Source) Of(found *anomaly.Anomaly) run.Violation {
 	if withFiles, ok := errors.AsType[artifacts](found.Err); ok {
 		v.Files = withFiles.Artifacts
 	}
+	if advised, ok := errors.AsType[anomaly.Advised](found.Err); ok {
+		v.Advice = advised.Line()
+	}
 	if v.Damage == finding.Outage {
 		v.Others = d.calls(d.failedCalls())
 		v.LastSuccess = d.call(d.lastSuccess(v.Others))

@@ -148,27 +148,15 @@ func (s *Stage) NewCorePatient(me *client.Client) *Patient {
 		me.Simulator(func() { outsiders = cluster.NamesOf(me.Outsiders()) })
 		err = fmt.Errorf("%s\nthe other servers have had %v to do without %s; these are the last calls:\n%w",
 			harm, waited.Round(time.Second), strings.Join(outsiders, " and "), err)
-		return &anomaly.Anomaly{Check: anomaly.Progress, Harm: harm, Err: advised{err, s.lineFor(workload, outsiders)}, Outlook: anomaly.Open}
+		return &anomaly.Anomaly{Check: anomaly.Progress, Harm: harm, Err: anomaly.Declarable(err, s.lineFor(workload, outsiders)), Outlook: anomaly.Open}
 	}
 	return p
 }
 
-// advised is the error of a stall, with the line that would declare it.
-type advised struct {
-	err  error
-	line string
-}
-
-func (a advised) Error() string {
-	return a.err.Error() + "\nif that is by design, pass this to workload.Add: " + a.line
-}
-
-func (a advised) Unwrap() error { return a.err }
-
 // WithLine returns the anomaly of a stall with other advice.
 func WithLine(found *anomaly.Anomaly, line string) *anomaly.Anomaly {
 	changed := *found
-	changed.Err = advised{errors.Unwrap(found.Err), line}
+	changed.Err = anomaly.Declarable(errors.Unwrap(found.Err), line)
 	return &changed
 }
 
@@ -177,10 +165,10 @@ func (s *Stage) lineFor(workload string, outsiders []string) string {
 	switch c := s.clients; {
 	case s.Suspect != nil && s.Suspect.Workload == workload && s.Suspect.Line != "":
 		return s.Suspect.Line
-	case len(outsiders) == 1:
+	case len(outsiders) == 1 && !c.Members.HasChanged:
 		return Line(c.Cluster, workload, outsiders, 0)
 	default:
-		return Line(c.Cluster, workload, nil, len(c.Members.Founders)-len(outsiders)+1)
+		return Line(c.Cluster, workload, nil, len(c.Members.Current)-len(outsiders)+1)
 	}
 }
 

@@ -56,8 +56,15 @@ type Patient struct {
 	// Waits has the time that each goal has taken.
 	Waits []time.Duration
 
+	turn                turn
 	next                string        // the server to call first
 	succeededAt, spread time.Duration // the last success, and the time since the one before it
+}
+
+// turn demands a goal of one server, which must serve it or turn it away as usual. The zero value demands nothing.
+type turn struct {
+	server  string
+	isUsual func(client.Result) bool
 }
 
 // Read reads each part of a workload at some server.
@@ -74,15 +81,31 @@ func (p *Patient) Read(w Workload) *anomaly.Anomaly {
 }
 
 // Write makes each kind of write of a workload, at every key.
-func (p *Patient) Write(w Workload) *anomaly.Anomaly {
-	var goals []Goal
+func (p *Patient) Write(w Workload) *anomaly.Anomaly { return p.Reach(w.Name(), p.goalsOf(w)...) }
+
+// writeInTurn is like [Patient.Write], and demands each write of the next of some servers. A single server gets no turn.
+func (p *Patient) writeInTurn(w Workload, servers []string, isUsual func(client.Result) bool) *anomaly.Anomaly {
+	defer func() { p.turn = turn{} }()
+	for i, g := range p.goalsOf(w) {
+		if len(servers) > 1 {
+			p.turn = turn{servers[i%len(servers)], isUsual}
+		}
+		if found := p.Reach(w.Name(), g); found != nil {
+			return found
+		}
+	}
+	return nil
+}
+
+func (p *Patient) goalsOf(w Workload) (goals []Goal) {
 	p.Simulator(func() { goals = w.Goals(len(p.Outsiders()) == 0) })
-	return p.Reach(w.Name(), goals...)
+	return goals
 }
 
 // Reach reaches some goals of a workload, one after the other. It returns the anomaly of the first one that fails.
 func (p *Patient) Reach(workload string, goals ...Goal) *anomaly.Anomaly {
 	defer func(timeout, retries time.Duration) { p.Timeout, p.RetriesFor = timeout, retries }(p.Timeout, p.RetriesFor)
+	defer p.reserve(false)
 	for _, g := range goals {
 		began := p.Now()
 		if found := p.reach(workload, g); found != nil {
@@ -104,11 +127,15 @@ func (p *Patient) reach(workload string, g Goal) *anomaly.Anomaly {
 	isLast := false
 	for round := 1; ; round++ {
 		p.adaptTo(p.Now() - began)
+		p.reserve(true)
 		var found *anomaly.Anomaly
-		if p.tryServers(g, failed, p.Now()-began, isLast) {
-			found = p.confirm(g)
-		} else {
+		switch {
+		case !p.tryServers(g, failed, p.Now()-began, isLast):
 			found = p.Complain(workload, g, p.Now()-began, describeFailures(failed))
+		case p.turn.server != "" && p.turn.server != p.next:
+			found = p.Complain(workload, Goal{Harm: "a server does not serve writes"}, p.Now()-began, anomaly.Failed(failed[p.turn.server]))
+		default:
+			found = p.confirm(g)
 		}
 		if found == nil {
 			return nil
@@ -141,35 +168,29 @@ func (p *Patient) prepare(workload string, g Goal, round int, waited time.Durati
 		}
 	}
 	if len(goals) > 0 && waited > 0 {
-		p.Sleep(max(p.spread, waited/costlyGrowth))
+		p.Sleep(max(p.spread, waited/spec.LongPauses))
 	}
 	return nil
 }
 
-// The pauses are these fractions of the wait so far. A wait thus shows the time of a takeover closely, unless its rounds are costly.
-const (
-	cheapGrowth  = 16
-	costlyGrowth = 4
-
-	shortestPause = 10 * time.Millisecond
-)
+const shortestPause = 10 * time.Millisecond
 
 // pauseFor returns the pause between two rounds.
 func (p *Patient) pauseFor(g Goal, began, deadline time.Duration) time.Duration {
 	waited := p.Now() - began
-	pause := waited / cheapGrowth
+	pause := waited / spec.ShortPauses
 	switch {
 	case waited < -time.Millisecond:
 		return -waited * 3 / 4
 	case g.Before != nil || g.Confirm != nil:
-		pause = waited / costlyGrowth
+		pause = waited / spec.LongPauses
 	}
 	return max(min(pause, deadline-p.Now()), shortestPause)
 }
 
 // adaptTo lets calls take longer as the wait grows, so that no measured time decides a verdict.
 func (p *Patient) adaptTo(waited time.Duration) {
-	p.Timeout = max(p.LeastTimeout, waited/cheapGrowth)
+	p.Timeout = max(p.LeastTimeout, waited/spec.ShortPauses)
 	if waited >= p.Deadline { // a verdict needs the whole timeout
 		p.Timeout = max(p.Timeout, p.Pace.Timeout)
 	}
@@ -185,17 +206,24 @@ func (p *Patient) adaptTo(waited time.Duration) {
 func (p *Patient) tryServers(g Goal, failed map[string]*history.Operation, waited time.Duration, isLast bool) bool {
 	var servers []string
 	p.Simulator(func() { servers = client.BeginningWith(cmp.Or(p.next, p.Accepting()), p.serversAfter(waited)) })
+	if p.turn.server != "" {
+		servers = append([]string{p.turn.server}, cluster.Except(servers, []string{p.turn.server})...)
+	}
 	for i, node := range servers {
 		got := p.Call(0, p.Make(g.Next), node)
 		failed[node] = got.Operation
+		isReached := func() bool { return got.IsOK() && (g.Wants == nil || got.Output == g.Wants) }
+		if node == p.turn.server && !isReached() && (got.IsOK() || p.turn.isUsual(got)) {
+			p.turn = turn{}
+		}
 		if got.Redirect != "" && p.mayFollow(got.Redirect, servers) {
 			got = p.Call(0, p.Make(g.Next), got.Redirect)
 		}
-		if got.IsOK() && (g.Wants == nil || got.Output == g.Wants) {
+		if isReached() {
 			p.next, p.succeededAt, p.spread = ops.NodeOf(got.Operation), p.Now(), p.Now()-max(p.succeededAt, p.Now()-p.Deadline)
 			return true
 		}
-		if g.Before != nil && got.Status == history.Unknown && !isLast {
+		if g.Before != nil && got.Status == history.Unknown && !isLast && node != p.turn.server {
 			p.next = servers[(i+1)%len(servers)]
 			return false
 		}
@@ -220,8 +248,11 @@ func (p *Patient) serversAfter(waited time.Duration) []string {
 	return cluster.NamesOf(cluster.Except(servers, outsiders))
 }
 
+func (p *Patient) reserve(is bool) { p.Simulator(func() { p.IsReserved = is }) }
+
 func (p *Patient) confirm(g Goal) (found *anomaly.Anomaly) {
 	if g.Confirm != nil {
+		p.reserve(false)
 		p.Sleep(p.Pace.Tick)
 		p.Simulator(func() { found = g.Confirm() })
 	}

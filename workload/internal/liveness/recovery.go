@@ -169,7 +169,7 @@ func (r *recovery) survivors() (names []string) {
 // askAll makes one round of a survey. The anomaly says if a server has not recovered, or else if the servers differ.
 func (r *recovery) askAll(s *survey, usual *responses) (unsettled *anomaly.Anomaly) {
 	survivors := r.survivors()
-	s.ask(survivors, func(v *visit) bool { return v.IsAnswered && !usual.has(v) })
+	s.ask(survivors, func(v *visit) bool { return v.IsAnswered && !usual.has(v.kind) })
 	var differing []*anomaly.Anomaly
 	for _, row := range s.rows {
 		if row.isSettled {
@@ -210,7 +210,7 @@ func (r *recovery) checkServers(calls string, row *row, survivors []string, usua
 			if r.IsDamaged(server) {
 				return
 			}
-			isUsual := usual.has(v)
+			isUsual := usual.has(v.kind)
 			if v.Err != nil && !v.IsAnswered && server.Boot() > 0 {
 				silent++
 				isUsual = usual.allowsSilent(silent, len(survivors)) && (r.IsSteady(server) || usual.wasStopped(node))
@@ -220,16 +220,13 @@ func (r *recovery) checkServers(calls string, row *row, survivors []string, usua
 			}
 		})
 	}
-	var found *anomaly.Anomaly
 	switch isServed := len(row.served()) > 0; {
 	case !isServed && r.mustServe(row.workload):
-		found = r.late(anomaly.Recovery, "no server responds to "+calls, errors.Join(failures...))
-		found.Harm = "no server serves " + calls
+		return r.late(anomaly.Recovery, "no server serves "+calls, errors.Join(failures...))
 	case isServed && len(unusual) > 0:
-		found = r.late(anomaly.Recovery, "a server does not respond to "+calls, errors.Join(unusual...))
-		found.Harm = "a server does not serve " + calls
+		return r.late(anomaly.Recovery, "a server does not serve "+calls, errors.Join(unusual...))
 	}
-	return found
+	return nil
 }
 
 // checkAgreement compares the servers that have shown a part. If they differ, the next round reads it again.
@@ -248,21 +245,32 @@ func (r *recovery) checkAgreement(row *row) *anomaly.Anomaly {
 	return r.late(anomaly.Convergence, "the servers return different values", err)
 }
 
-// writeAgain demands each kind of write, and then a write at each server.
+// writeAgain demands a write at each server, and then each kind of write.
 func (r *recovery) writeAgain() (found *anomaly.Anomaly) {
 	workloads := slices.DeleteFunc(slices.Clone(r.Workloads), func(w Workload) bool { return !r.mustServe(w.Name()) })
-	for _, w := range workloads {
-		if found := r.Write(w); found != nil {
-			return found
-		}
-	}
 	s := writeSurvey(r.Client, workloads)
 	r.poll(s, func() bool {
 		found = r.askAll(s, r.Usual.writes())
 		r.Simulator(func() { r.Note(found) })
 		return found == nil
 	})
+	isUsual := func(got client.Result) bool { return r.Usual.writes().has(kindOf(got, r.Names)) }
+	for i := 0; i < len(workloads) && found == nil; i++ {
+		found = r.writeInTurn(workloads[i], r.drawTurns(s.rows[i].served()), isUsual)
+	}
 	return found
+}
+
+// drawTurns returns those of some servers that must serve, beginning with any of them.
+func (r *recovery) drawTurns(servers []string) (turns []string) {
+	r.Simulator(func() {
+		servers = slices.DeleteFunc(servers, func(name string) bool { return r.IsDamaged(r.Parts.Sim.Node(name)) })
+		if len(servers) > 0 {
+			first := r.Parts.Sim.Stream("workload/turns").Below(0, uint64(len(servers)))
+			turns = client.BeginningWith(servers[first], servers)
+		}
+	})
+	return turns
 }
 
 // repeatOldWrites repeats a few writes from all over the run, now that each server has caught up, perhaps from a snapshot.

@@ -97,10 +97,7 @@ func (s *survey) visit(p Part, node string) *visit {
 			got = elsewhere
 		}
 	}
-	v := &visit{Result: got, state: got.Output, err: got.Err}
-	if got.IsAnswered {
-		v.kind = kindOf(got, s.Names)
-	}
+	v := &visit{Result: got, kind: kindOf(got, s.Names), state: got.Output, err: got.Err}
 	if v.err == nil && p.State != nil {
 		s.Simulator(func() { v.state, v.err = p.State(got) })
 	}

@@ -8,14 +8,16 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/history"
+	"github.com/hmdsefi/faultline/workload/internal/anomaly"
 	"github.com/hmdsefi/faultline/workload/internal/client"
 	"github.com/hmdsefi/faultline/workload/internal/layout"
 	"github.com/hmdsefi/faultline/workload/internal/ops"
+	"github.com/hmdsefi/faultline/workload/internal/spec"
 )
 
 // The rule of this package demands only that some server serves each call. One observation adds a demand: a server that does not
-// serve must turn the call away as some server did before any fault, when all had just started from empty disks. If every server
-// served then, every server must serve again. Whatever the baseline has seen, the rule itself holds in full.
+// serve must redirect the call to a server that does, or turn it away as some server did before any fault. If every server served
+// then, every server must serve again. Whatever the baseline has seen, the rule itself holds in full.
 
 // Usual says how the servers of the baseline have turned calls away.
 type Usual struct {
@@ -27,6 +29,8 @@ type Usual struct {
 	Mute []string
 	// HasOpenWrites says that some server responds to each write with an error that leaves its outcome unknown.
 	HasOpenWrites bool
+
+	writers map[string][]string // the servers that have confirmed a write, by workload
 }
 
 // responses are the ways in which servers have turned reads away, or writes. With nil, any way is usual.
@@ -51,8 +55,8 @@ func (u *Usual) writes() *responses {
 	return &u.ofWrites
 }
 
-// has reports whether the response of a failed visit is usual.
-func (r *responses) has(v *visit) bool { return r == nil || r.kinds[v.kind] }
+// has reports whether a kind of response is usual.
+func (r *responses) has(kind string) bool { return r == nil || kind == toServer || r.kinds[kind] }
 
 // allowsSilent reports whether that many of some servers may not respond at all. The test may have added servers since.
 func (r *responses) allowsSilent(silent, servers int) bool {
@@ -63,10 +67,18 @@ func (r *responses) wasStopped(server string) bool {
 	return r != nil && slices.Contains(r.stopped, server)
 }
 
-// kindOf returns what is the same for all responses with one meaning.
+// toServer is the kind of a redirect to one of the servers. That server is asked too.
+const toServer = "redirect to a server"
+
+// kindOf returns what is the same for all errors with one meaning. It returns "" unless a response has caused an error.
 func kindOf(got client.Result, servers []string) string {
-	if got.Redirect != "" {
-		return "redirect"
+	switch {
+	case !got.IsAnswered:
+		return ""
+	case slices.Contains(servers, got.Redirect):
+		return toServer
+	case got.Redirect != "":
+		return "redirect to another host"
 	}
 	if response, ok := errors.AsType[*ops.StatusError](got.Err); ok {
 		return fmt.Sprint("status ", response.Status)
@@ -79,19 +91,35 @@ func kindOf(got client.Result, servers []string) string {
 
 // Observe asks each server for each part, and for a write. It returns an error if it cannot read a success.
 func Observe(me *client.Client, workloads []Workload) (*Usual, error) {
-	u := &Usual{Mute: slices.Clone(me.Names)}
+	u := &Usual{Mute: slices.Clone(me.Names), writers: map[string][]string{}}
 	if err := u.observe(readSurvey(me, workloads, nil), &u.ofReads); err != nil {
 		return nil, err
 	}
 	writes := writeSurvey(me, workloads)
 	err := u.observe(writes, &u.ofWrites)
 	u.HasOpenWrites = slices.ContainsFunc(writes.failures(), func(v *visit) bool { return v.IsAnswered && v.Status == history.Unknown })
+	for _, row := range writes.rows {
+		u.writers[row.workload] = row.served()
+	}
 	return u, err
+}
+
+// ObserveTurns asks each server that has confirmed a write for all other writes of a workload. A follower may forward
+// only some kinds of write, and a server of some shards only some keys.
+func (u *Usual) ObserveTurns(p *Patient, w Workload) (found *anomaly.Anomaly) {
+	note := func(got client.Result) bool {
+		u.ofWrites.kinds[kindOf(got, p.Names)] = true
+		return true
+	}
+	servers := u.writers[w.Name()]
+	for i := 0; i < len(servers) && len(servers) > 1 && found == nil; i++ {
+		found = p.writeInTurn(w, client.BeginningWith(servers[i], servers), note)
+	}
+	return found
 }
 
 // observe asks again for a while, because a server may be busy or may still be starting. A longer wait would only add demands.
 func (u *Usual) observe(s *survey, seen *responses) error {
-	const forBusy, forSilent = 5 * time.Second, time.Minute
 	type place struct {
 		row  *row
 		node string
@@ -108,9 +136,9 @@ func (u *Usual) observe(s *survey, seen *responses) error {
 				case v.err == nil:
 					delete(refusals, place{row, node})
 				case v.IsAnswered:
-					refusals[place{row, node}], wait = v.kind, max(wait, forBusy)
+					refusals[place{row, node}], wait = v.kind, max(wait, spec.BusyFor)
 				default:
-					wait = forSilent
+					wait = spec.StartingFor
 				}
 			}
 		}

@@ -15,6 +15,17 @@ const (
 	// SteadyFor is how long a server that does not listen must have run, so that it counts as a standby and not as a crash loop.
 	SteadyFor = time.Minute
 
+	// BusyFor and StartingFor are how long the baseline asks a server again that turns a call away, or that does not respond.
+	// A server that serves by then must also serve after the faults.
+	BusyFor     = 5 * time.Second
+	StartingFor = time.Minute
+
+	// A client that waits for the system pauses for one of these fractions of its wait so far. The longest pause is the slowest
+	// rate limit that it outlasts. Short pauses show the time of a takeover closely. Long pauses are for rounds of several calls.
+	ShortPauses      = 16
+	LongPauses       = 4
+	SubscriberPauses = 8
+
 	// TimeoutsPerHang is after how many of its timeouts a function of the test counts as hung.
 	TimeoutsPerHang = 4
 
@@ -23,6 +34,9 @@ const (
 
 	// Forever is the age at which a request is repeated if the system promises never to forget it.
 	Forever = 24 * time.Hour
+
+	// MostRetained is the largest number of changes that a test can promise to keep. The baseline makes that many writes.
+	MostRetained = 10_000
 
 	// EmptyPages is how many empty pages a listing may have before it counts as endless.
 	EmptyPages = 200
