@@ -102,3 +102,20 @@ func TestLargeValues(t *testing.T) {
 		}
 	}
 }
+
+// Only n1 gets the values that are too large to copy.
+func TestValueThatIsNotCopiedNamesItsLimit(t *testing.T) {
+	for largest, want := range map[int]string{0: "add this to workload.Options: LargestValue: 65536", 65536: ""} {
+		wantVerdict(t, 1, want, func(w *faultline.World) {
+			s := addFronts(w, func(f *front, c command) reply {
+				r := f.apply(c)
+				if f.node.Name() != "n1" {
+					r.List = slices.DeleteFunc(slices.Clone(r.List), func(entry string) bool { return len(entry) > 100_000 })
+				}
+				return r
+			})
+			workload.Add(w, workload.Options{Level: workload.Eventual, Within: 2 * time.Second, LargestValue: largest}, s.log())
+			w.Faults(nil)
+		})
+	}
+}

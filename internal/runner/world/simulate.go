@@ -3,7 +3,9 @@ package world
 import (
 	"fmt"
 	"runtime/debug"
+	"slices"
 
+	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/fate"
 	"github.com/hmdsefi/faultline/internal/runner/run"
@@ -201,7 +203,11 @@ func (e *execution) tooManyEvents(at kernel.Time) kernel.Failure {
 // inspect checks a run that has reached its end.
 func (e *execution) inspect() {
 	quiet := kernel.Time(e.Plan.Quiet)
-	e.Programs.InspectGoroutines(quiet)
+	if slices.ContainsFunc(e.Machines.Injector.Active(), func(f fault.Fault) bool { return f.IsOutsideCore() }) {
+		e.Programs.InspectGoroutines(-1) // the run has ended before its last fault, so a goroutine may rightly wait
+	} else {
+		e.Programs.InspectGoroutines(quiet)
+	}
 	e.Checks.RunFinals()
 	e.Programs.Remark(quiet)
 	e.Startup.Remark()

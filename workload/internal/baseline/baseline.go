@@ -126,7 +126,7 @@ func (r *Run) run(phase time.Duration) {
 		r.tryCores,
 		r.tryReplacement,
 		r.trySizes,
-		r.recover,
+		r.recoverFromSizes,
 		r.tryWindows,
 		r.tryLimits,
 		r.tryShrinking,

@@ -90,11 +90,12 @@ func (r *Run) tryWindows() {
 	for _, w := range sent {
 		margin, ok := r.AwaitEndOf(w.First, r.Spec.Windows[w.Function.Workload], "the window of Deduplicated")
 		if !ok {
-			continue
+			return
 		}
+		until := min(w.First.Invoke.Time+windowOf(w)-margin/4, r.Now()+spec.DefaultDeadline)
 		mayRepeat := func() bool {
 			isInMemory := !r.Spec.Persistence && !r.History.FollowsLastRestart(w.First)
-			return r.Now()+r.Timeout < w.First.Invoke.Time+windowOf(w)-margin/4 && !isInMemory
+			return r.Now()+r.Timeout < until && !isInMemory
 		}
 		r.Timeout = min(r.Pace.Timeout, margin/4)
 		for node := r.Accepting(); mayRepeat() && !r.Repeat(0, w, node).IsOK(); node = r.After(node) {
@@ -150,8 +151,8 @@ func (r *Run) AwaitEndOf(call *history.Operation, lifetime time.Duration, name s
 			"add a rule for fault.Pause, or let the system and the test have a limit of at most %v"
 		r.Fail(fmt.Errorf(format, name, lifetime, spec.DefaultDeadline))
 		return 0, false
-	case wait > spec.DefaultDeadline:
-		return 0, false
+	case wait > spec.DefaultDeadline: // the system promises no end, so any age tests something
+		return margin, true
 	}
 	r.Sleep(max(at-r.Now(), 0))
 	return margin, true

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/hmdsefi/faultline/human"
@@ -61,10 +62,7 @@ func (r *Run) findCapacity(w Sizable) (room ops.Capacity) {
 		if !isConfirmed {
 			refused = size
 		} else if found := r.read(w, value); found != nil {
-			found.Err = anomaly.Advised{
-				Err:    fmt.Errorf("%w\nthe system has confirmed a value of %s bytes before", found.Err, human.Grouped(size)),
-				Advice: fmt.Sprint("add this to workload.Options: LargestValue: ", max(room.Largest, ops.SmallestLargeValue)),
-			}
+			blameSize(found, size, room.Largest)
 			r.Find(found)
 			return room
 		} else {
@@ -90,6 +88,32 @@ func (r *Run) findCapacity(w Sizable) (room ops.Capacity) {
 		room.Total = room.Largest
 	}
 	return room
+}
+
+// blameSize adds the limit that would keep a size out of the test. The system has coped with the size tolerated.
+func blameSize(found *anomaly.Anomaly, size, tolerated int) {
+	found.Err = anomaly.Advised{
+		Err:    fmt.Errorf("%w\nthe system has confirmed a value of %s bytes before", found.Err, human.Grouped(size)),
+		Advice: fmt.Sprint("add this to workload.Options: LargestValue: ", max(tolerated, ops.SmallestLargeValue)),
+	}
+}
+
+// recoverFromSizes is like [Run.recover]. It blames the size of a value that only some servers have got.
+func (r *Run) recoverFromSizes() {
+	if r.recover(); r.found == nil || r.found.Check != anomaly.Convergence {
+		return
+	}
+	var largest []int // of each server's read
+	for _, read := range r.found.Blamed() {
+		size := 0
+		for _, value := range ops.ValuesOf(read.Output) {
+			size = max(size, ops.SizeOf(value))
+		}
+		largest = append(largest, size)
+	}
+	if len(largest) > 0 && slices.Min(largest) < slices.Max(largest) {
+		blameSize(r.found, slices.Max(largest), slices.Min(largest))
+	}
 }
 
 // writeLarge tries to write a value of some size. The other runs must be able to do that in time, so it has half of their timeout.
