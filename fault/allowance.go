@@ -30,7 +30,7 @@ func (in *Injector) Allowances(rules Rules) (list []Allowance) {
 	if len(servers) < 2 {
 		return nil
 	}
-	mayOutlast := !slices.ContainsFunc(rules, func(r Rule) bool { return r.preset && r.For.Max < r.builtInFor.Max })
+	mayOutlast := !rules.reliesOnShortFaults()
 	for _, r := range rules {
 		if r.Kind == Join && !r.startsSpares() || len(r.Whens) > 0 || r.Target.Role != "" || r.programs || r.searched || r.neverEnds() {
 			continue

@@ -15,13 +15,13 @@ import (
 func BadDisks() Rules {
 	servers := Target{Group: "servers", Pick: SameMinority}
 	lasts := Span{100 * ms, 3 * sec}
-	return Rules{
+	return paced(Rules{
 		{Kind: Corrupt, Name: "bad-disk-damage", Weight: 50, Every: 4 * sec, Target: servers, Rate: Range{1, 8}, Profiles: []string{"flip", "zero", "cut"}},
 		{Kind: ReadFail, Name: "bad-disk-reads", Weight: 30, Every: 5 * sec, For: lasts, Target: servers},
 		{Kind: FullDisk, Name: "bad-disk-full", Weight: 50, Every: 5 * sec, For: lasts, Target: servers, Rate: Range{0, 4096}},
 		{Kind: ReadOnlyDisk, Name: "bad-disk-read-only", Weight: 20, Every: 6 * sec, For: lasts, Target: servers},
 		{Kind: FileError, Name: "bad-disk-error", Target: Target{Group: "servers"}},
-	}
+	})
 }
 
 // losePower takes the power from a node whose disk is left as Profile says.

@@ -39,7 +39,7 @@ func (p *planned) applyStream(n *kernel.Node) {
 func Streams() Rules {
 	servers := Target{Group: "servers"}
 	lasts := Span{100 * time.Millisecond, 3 * time.Second}
-	return thinned(Rules{
+	return paced(thinned(Rules{
 		{Kind: StreamRefuse, Weight: 25, Every: 5 * sec, For: lasts, Target: servers},
 		{Kind: StreamHang, Weight: 25, Every: 5 * sec, For: lasts, Target: servers},
 		{Kind: StreamReset, Weight: 40, Every: 2 * sec, Target: servers},
@@ -47,7 +47,7 @@ func Streams() Rules {
 		{Kind: StreamShort, Weight: 40, Every: 4 * sec, For: lasts, Target: servers},
 		{Kind: DNSFail, Weight: 25, Every: 5 * sec, For: lasts, Target: servers, programs: true},
 		{Kind: DNSHang, Weight: 25, Every: 5 * sec, For: lasts, Target: servers, programs: true},
-	})
+	}))
 }
 
 // SetStreams replaces [System.Streams], for streams that are created after the injector.

@@ -35,8 +35,8 @@ func (p *planned) disturbLookups(n *kernel.Node) {
 // previous one. They find addresses that are resolved once and kept. Append them to [Default].
 func NewAddresses() Rules {
 	servers := Target{Group: "servers"}
-	return Rules{
+	return paced(Rules{
 		{Kind: NewAddress, Weight: 60, Every: 2 * sec, For: Span{20 * ms, sec}, Target: servers, programs: true},
 		{Kind: DNSStale, Weight: 30, Every: 4 * sec, For: Span{100 * ms, 3 * sec}, Target: servers, programs: true},
-	}
+	})
 }

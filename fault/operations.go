@@ -15,10 +15,10 @@ import (
 //
 // The hang is a long outage, see [LongOutages].
 func Operations() Rules {
-	return Rules{
+	return paced(Rules{
 		{Name: "long-disk-hang", Kind: StallDisk, Weight: longWeight, For: longLasts(), Target: Target{Group: "servers"}, long: true},
 		{Name: "kill-all", Kind: Kill, Weight: 20, Every: 6 * sec, For: Span{20 * ms, sec}, Target: Target{Group: "servers", Pick: All}, thinned: true},
-	}
+	})
 }
 
 // Redundancy says how much of a cluster the budget lets faults take. The zero value takes a minority out of service, and

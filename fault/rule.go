@@ -72,6 +72,7 @@ type Rule struct {
 	long       bool   // of LongOutages; only AddLongOutage draws it
 	onlyHTTP   bool   // it strikes only outgoing HTTP calls
 	builtInFor Span   // For as this package has set it; while it is unchanged, the search may exceed it
+	shipped    timing // as this package has set it; see Rules.AtPace
 	refines    []Kind // it is off unless another rule has one of these kinds; nil if it stands alone
 	wrong      error  // this is no rule, but a mistake in how the set was made
 }
@@ -140,7 +141,7 @@ func Default() Rules {
 		rules[i].Brief, rules[i].preset, rules[i].thinned = true, true, true
 		rules[i].builtInFor = rules[i].For
 	}
-	return append(rules, defaultCalls()...)
+	return append(paced(rules), defaultCalls()...)
 }
 
 // ForPrograms returns the rules without [Default]'s failing syncs and writes, which released

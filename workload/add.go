@@ -37,6 +37,7 @@ type Workload interface {
 //   - The faults are [fault.Default], [fault.LongOutages] and [fault.Operations], unless the setup calls [faultline.World.Faults].
 //     While [Progress] is promised, the kinds of outage among the faults also keep servers outside of the core. [Options.Survives],
 //     [Members] and a second version of the servers add their own faults.
+//   - The rules of the package fault get rarer and longer with a slow takeover, see [fault.Rules.AtPace].
 //   - The length of a run follows from the takeover, unless [faultline.Options] has a Duration or a QuietFor. In any case
 //     the run goes on until the replicas have been compared.
 //   - The budget is two minutes, unless FAULTLINE_BUDGET or the number of seeds is set.

@@ -118,7 +118,10 @@ func (t *test) declare(v *verdict) {
 	d, seen, pace := &t.declared, t.lessons, t.clients.Pace
 	d.Budget, d.Promises = defaultBudget, t.demands()
 	d.MayStall, d.ShardTakeover, d.ClientPause = !t.Spec.Progress, seen.ShardTakeover, traffic.FullSpeed*pace.Tick
-	d.FirstWrite = seen.Start
+	d.FirstWrite, d.Takeover = seen.Start, pace.Takeover
+	if plan := t.Parts.Plan; !plan.IsDefault { // a run that the test has made short still gets its faults
+		d.Takeover = min(d.Takeover, (plan.Quiet-plan.AssumedReady())/client.TakeoversPerRun)
+	}
 	d.Rules = func() fault.Rules {
 		rules := t.RequestedRules(pace.FaultPhase, pace.Takeover)
 		if v.traffic != nil {

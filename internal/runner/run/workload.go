@@ -22,6 +22,8 @@ type Workload struct {
 	MayStall      bool
 	ShardTakeover time.Duration
 	ClientPause   time.Duration
+	// Takeover sets the pace of the default rules, see [fault.Rules.AtPace].
+	Takeover time.Duration
 	// FirstWrite is the part of the fault phase in which clients wait for their first confirmed write.
 	FirstWrite time.Duration
 

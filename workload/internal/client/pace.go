@@ -33,8 +33,8 @@ const (
 	// ShortestTick is the tick of the fastest systems.
 	ShortestTick = ShortestTakeover / TicksPerTakeover
 
-	// takeoversPerRun leaves room for a long outage and the failovers that follow it.
-	takeoversPerRun = 6
+	// TakeoversPerRun leaves room for a long outage and the failovers that follow it.
+	TakeoversPerRun = 6
 	// shortestFaultPhase outlasts the default faults several times.
 	shortestFaultPhase = 10 * time.Second
 )
@@ -50,7 +50,7 @@ func PaceOf(declared *spec.Spec, seen Measurements) Pace {
 		Takeover:   takeover,
 		Tick:       takeover / TicksPerTakeover,
 		Timeout:    cmp.Or(declared.Timeout, max(2*takeover, 2*time.Second, roundUp(max(8*seen.Latency, 2*seen.Slowest)))),
-		FaultPhase: max(roundUp(seen.Start)+takeoversPerRun*takeover, shortestFaultPhase),
+		FaultPhase: max(roundUp(seen.Start)+TakeoversPerRun*takeover, shortestFaultPhase),
 		Usual:      cmp.Or(declared.Within, usual),
 	}
 }

@@ -207,7 +207,11 @@ func (p *Plan) draw(from kernel.Stream) ([]fault.Fault, []fault.Intensity, error
 		phase = p.Quiet
 	}
 	p.adaptRules()
-	faults, intensities, err := fault.Plan(from, p.rules, phase-p.Ready, p.injector.Known())
+	rules := p.rules
+	if p.Workload != nil {
+		rules = rules.AtPace(p.Workload.Takeover)
+	}
+	faults, intensities, err := fault.Plan(from, rules, phase-p.Ready, p.injector.Known())
 	hasRequests := p.programs.Any() && len(p.machines.All()) > 1 // that the faults can aim at
 	if hasRequests && !p.IsSmall {
 		faults = fault.Thin(from, p.rules, faults)
