@@ -68,6 +68,13 @@ func TestLargeValues(t *testing.T) {
 			}
 			return r
 		}},
+		{name: "one server cuts it off", want: "add this to workload.Options: LargestValue: ", only: "keys", serve: func(f *front, c command) reply {
+			r := f.apply(c)
+			if f.node.Name() == "n3" {
+				r.Text = r.Text[:min(len(r.Text), 1<<20)]
+			}
+			return r
+		}},
 		{name: "a cursor has less room", only: "set", serve: func(f *front, c command) reply {
 			if c.Do == "list" && len(c.Value) > 2000 {
 				return reply{Failure: "the cursor is too long"}

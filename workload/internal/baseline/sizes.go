@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hmdsefi/faultline/history"
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/workload/internal/anomaly"
 	"github.com/hmdsefi/faultline/workload/internal/liveness"
@@ -36,11 +37,13 @@ type Subscribed interface {
 }
 
 func (r *Run) trySizes() {
-	r.Simulator(func() { r.Pace = r.pace() })
 	for _, w := range r.Sizables {
 		if r.found == nil || r.found.Check == anomaly.Progress {
 			r.result.Capacities[w.Name()] = r.findCapacity(w)
 		}
+	}
+	if len(r.Sizables) > 0 && r.found == nil {
+		r.recoverFromSizes()
 	}
 }
 
@@ -98,22 +101,33 @@ func blameSize(found *anomaly.Anomaly, size, tolerated int) {
 	}
 }
 
-// recoverFromSizes is like [Run.recover]. It blames the size of a value that only some servers have got.
+// recoverFromSizes repeats the last step of the liveness rule. That step has passed before the large values, so they explain a failure.
 func (r *Run) recoverFromSizes() {
-	if r.recover(); r.found == nil || r.found.Check != anomaly.Convergence {
+	if r.recover(); r.found == nil {
 		return
 	}
-	var largest []int // of each server's read
-	for _, read := range r.found.Blamed() {
-		size := 0
-		for _, value := range ops.ValuesOf(read.Output) {
-			size = max(size, ops.SizeOf(value))
-		}
-		largest = append(largest, size)
+	size := 0
+	for _, room := range r.result.Capacities {
+		size = max(size, room.Largest)
 	}
-	if len(largest) > 0 && slices.Min(largest) < slices.Max(largest) {
-		blameSize(r.found, slices.Max(largest), slices.Min(largest))
+	var largest []int // of each call that the failure names
+	for _, op := range r.found.Blamed() {
+		largest = append(largest, largestIn(op))
 	}
+	switch slices.Sort(largest); {
+	case len(largest) > 0 && largest[0] < largest[len(largest)-1]: // some server has only the smaller values
+		blameSize(r.found, largest[len(largest)-1], largest[0])
+	case size > 0:
+		blameSize(r.found, size, size/4)
+	}
+}
+
+// largestIn returns the size of the largest value in the output of a call.
+func largestIn(op *history.Operation) (size int) {
+	for _, value := range ops.ValuesOf(op.Output) {
+		size = max(size, ops.SizeOf(value))
+	}
+	return size
 }
 
 // writeLarge tries to write a value of some size. The other runs must be able to do that in time, so it has half of their timeout.

@@ -133,7 +133,7 @@ func (p *Patient) reach(workload string, g Goal) *anomaly.Anomaly {
 		case !p.tryServers(g, failed, p.Now()-began, isLast):
 			found = p.Complain(workload, g, p.Now()-began, describeFailures(failed))
 		case p.turn.server != "" && p.turn.server != p.next:
-			found = p.Complain(workload, Goal{Harm: "a server does not serve writes"}, p.Now()-began, anomaly.Failed(failed[p.turn.server]))
+			found = p.Complain(workload, Goal{Harm: ofWrites.notByOne}, p.Now()-began, anomaly.Failed(failed[p.turn.server]))
 		default:
 			found = p.confirm(g)
 		}

@@ -29,7 +29,7 @@ func (s *Stage) newRecovery(me *client.Client) *recovery {
 	r := &recovery{Stage: s, began: me.Now()}
 	r.Patient = &Patient{Client: me, Deadline: me.Spec.Deadline(), LeastTimeout: me.Pace.Timeout, Verdict: s.Verdict}
 	r.Complain = func(_ string, g Goal, _ time.Duration, err error) *anomaly.Anomaly {
-		return r.late(anomaly.Recovery, cmp.Or(g.Harm, "no server confirms a write"), err)
+		return r.late(anomaly.Recovery, cmp.Or(g.Harm, ofWrites.byNone), err)
 	}
 	return r
 }
@@ -196,7 +196,7 @@ func (r *recovery) askAll(s *survey, usual *responses) (unsettled *anomaly.Anoma
 }
 
 // checkServers demands that some server shows a part, and that no other server fails in a way that is not usual.
-func (r *recovery) checkServers(calls string, row *row, survivors []string, usual *responses) *anomaly.Anomaly {
+func (r *recovery) checkServers(calls harms, row *row, survivors []string, usual *responses) *anomaly.Anomaly {
 	var failures, unusual []error
 	silent := 0
 	for _, node := range survivors {
@@ -222,9 +222,9 @@ func (r *recovery) checkServers(calls string, row *row, survivors []string, usua
 	}
 	switch isServed := len(row.served()) > 0; {
 	case !isServed && r.mustServe(row.workload):
-		return r.late(anomaly.Recovery, "no server serves "+calls, errors.Join(failures...))
+		return r.late(anomaly.Recovery, calls.byNone, errors.Join(failures...))
 	case isServed && len(unusual) > 0:
-		return r.late(anomaly.Recovery, "a server does not serve "+calls, errors.Join(unusual...))
+		return r.late(anomaly.Recovery, calls.notByOne, errors.Join(unusual...))
 	}
 	return nil
 }

@@ -15,10 +15,18 @@ import (
 // survey reads each part at each server. It keeps what it has got, and asks again only for the rest.
 type survey struct {
 	*client.Client
-	calls    string // "reads" or "writes"
+	calls    harms
 	rows     []*row
 	furthest int // the most visits that have been done with at one time
 }
+
+// harms says what it means if no server serves some calls, and if one server does not.
+type harms struct{ byNone, notByOne string }
+
+var (
+	ofReads  = harms{"no server serves reads", "a server does not serve reads"}
+	ofWrites = harms{"no server confirms a write", "a server does not serve writes"}
+)
 
 // row has the latest visits for one part.
 type row struct {
@@ -39,7 +47,7 @@ type visit struct {
 
 // readSurvey returns a survey of the parts of some workloads, and of a digest, which may be nil.
 func readSurvey(me *client.Client, workloads []Workload, digest *ops.Operation) *survey {
-	s := &survey{Client: me, calls: "reads"}
+	s := &survey{Client: me, calls: ofReads}
 	me.Simulator(func() {
 		for _, w := range workloads {
 			for _, p := range w.Parts() {
@@ -55,7 +63,7 @@ func readSurvey(me *client.Client, workloads []Workload, digest *ops.Operation) 
 
 // writeSurvey returns a survey that writes to each workload at each server.
 func writeSurvey(me *client.Client, workloads []Workload) *survey {
-	s := &survey{Client: me, calls: "writes"}
+	s := &survey{Client: me, calls: ofWrites}
 	for _, w := range workloads {
 		s.add(w.Name(), Part{Read: w.Touch, IsConsumed: true})
 	}
