@@ -245,19 +245,23 @@ func (r *recovery) checkAgreement(row *row) *anomaly.Anomaly {
 	return r.late(anomaly.Convergence, "the servers return different values", err)
 }
 
-// writeAgain demands a write at each server, and then each kind of write.
+// writeAgain demands each kind of write, and then a write at each server. The servers that confirm that write at once take
+// turns at the others.
 func (r *recovery) writeAgain() (found *anomaly.Anomaly) {
 	workloads := slices.DeleteFunc(slices.Clone(r.Workloads), func(w Workload) bool { return !r.mustServe(w.Name()) })
 	s := writeSurvey(r.Client, workloads)
+	s.ask(r.survivors(), func(*visit) bool { return false })
+	isUsual := func(got client.Result) bool { return r.Usual.writes().has(kindOf(got, r.Names)) }
+	for i, w := range workloads {
+		if found := r.writeInTurn(w, r.drawTurns(s.rows[i].served()), isUsual); found != nil {
+			return found
+		}
+	}
 	r.poll(s, func() bool {
 		found = r.askAll(s, r.Usual.writes())
 		r.Simulator(func() { r.Note(found) })
 		return found == nil
 	})
-	isUsual := func(got client.Result) bool { return r.Usual.writes().has(kindOf(got, r.Names)) }
-	for i := 0; i < len(workloads) && found == nil; i++ {
-		found = r.writeInTurn(workloads[i], r.drawTurns(s.rows[i].served()), isUsual)
-	}
 	return found
 }
 
