@@ -135,9 +135,8 @@ func TestStoryOfAStep(t *testing.T) {
 		l.boot("app", 1)
 		l.sqlite(fact.Task{}, "DELETE FROM paid", "db.go:8")
 		pay := l.beginStep("POST /pay")
-		charge := fact.Message{Kind: fact.Request, HTTP: true, Text: "POST /charges", Lines: []string{"pay.go:2"}}
-		l.transmit("app", "bank", charge, str("http", charge.Text))
-		l.send("bank", "app", "201 Created to POST /charges")
+		trip := fact.RoundTrip{Call: l.call(pay, "pay.go:2"), Peer: "bank", Text: "POST /charges", Status: "201 Created"}
+		l.say("app", "go/turns", fact.RoundTrips.Attr([]fact.RoundTrip{trip}))
 		l.sqlite(pay, "INSERT INTO paid", "db.go:1 db.go:5 pay.go:3")
 		l.endStep(pay)
 		l.crash("app", true)

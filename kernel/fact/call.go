@@ -38,6 +38,15 @@ type Statement struct {
 	NoRows bool   `json:"no_rows,omitempty"` // the program has seen it find or change no row
 }
 
+// RoundTrip is a request that package net/http has sent over TLS, and that no [Packet] shows. It ends when the header
+// of its response arrives.
+type RoundTrip struct {
+	Call
+	Peer   string `json:"peer"`             // the node that serves it
+	Text   string `json:"text"`             // such as "POST /v1/charges"
+	Status string `json:"status,omitempty"` // such as "200 OK"
+}
+
 // Caller is the code that asks for an operation on a file.
 type Caller struct {
 	Lines      []string `json:"lines,omitempty"`       // of the user's code, the innermost first

@@ -58,6 +58,9 @@ const (
 	From Key[Caller] = prefix + "from"
 	// Statements has the statements that programs have begun in an event, in order. It is on go/turns.
 	Statements Key[[]Statement] = prefix + "statements"
+	// RoundTrips has the HTTPS requests that programs have begun in an event, in order. It is on go/turns, and only in
+	// stored traces whose packets lack the plain text of TLS.
+	RoundTrips Key[[]RoundTrip] = prefix + "round-trips"
 	// Roles has the roles that nodes have gained or lost in an event. It is on the last record of that event.
 	Roles Key[[]RoleChange] = prefix + "roles"
 	// Replica names the replica that a read of a scenario asks, unless that is the first replica. It is on op/look.

@@ -50,7 +50,7 @@ func newReader(rn *run) *reader {
 		traffic:   traffic,
 		sql:       sql,
 		processes: &processReader{cursor: cur, faults: faults, sql: sql},
-		observed:  &observedReader{cursor: cur, disks: disks, sql: sql},
+		observed:  &observedReader{cursor: cur, faults: faults, disks: disks, traffic: traffic, sql: sql},
 	}
 }
 
@@ -132,6 +132,7 @@ func (rd *reader) readEvent() {
 	}
 	rd.now = rd.threadOf(first)
 	rd.assignReader(first)
+	rd.observed.endRoundTrips(first)
 	rd.observed.collectCalls()
 	for i := range rd.event {
 		r := &rd.event[i]

@@ -266,7 +266,8 @@ func (cur *cursor) flowOf(node string, t fact.Task) *flow {
 	isRelayed := cmp.Or(t.Connection.Dialer, node) == node // a published port or socket hides the client's connection
 	var request *entry
 	for _, e := range slices.Backward(cur.pending) {
-		mayCarry := e.connection == t.Connection || isRelayed && e.arrived
+		isUnknown := e.connection == fact.Connection{} // as with HTTPS
+		mayCarry := e.connection == t.Connection || isUnknown || isRelayed && e.arrived
 		fits := mayCarry && !e.hasTask && e.To == phrase.Shown(node) && strings.HasPrefix(e.Text, endpoint)
 		if fits && (request == nil || isRelayed && e.flow == cur.now.flow) {
 			request = e
