@@ -39,6 +39,8 @@ func TestIDsLastForTheirWindow(t *testing.T) {
 		{time.Hour, 55 * time.Minute, "twice"},
 		{2 * time.Minute, 2 * time.Minute, ""},
 		{2 * time.Minute, 110 * time.Second, "twice"},
+		{5 * time.Second, 5 * time.Second, ""},
+		{5 * time.Second, 4 * time.Second, "twice"},
 	} {
 		promised, remembered := c.promised, c.remembered
 		wantVerdict(t, 1, c.want, func(w *faultline.World) {
@@ -78,6 +80,9 @@ func TestRetentionIsTestedUpToItsLimits(t *testing.T) {
 							f.agreed.compacted = max(f.agreed.compacted, at)
 							delete(writtenAt, at)
 						}
+					}
+					if isAway(f, "n2") && command.Do == "publish" && f.node.Name() == "n1" {
+						return reply{Failure: "try n3"} // so the history has writes that may take effect at any time
 					}
 					r := f.apply(command)
 					if command.Do == "publish" {

@@ -49,11 +49,17 @@ func (s *stream) checkKept(r *baseline.Run, write *history.Operation, limit stri
 	latest := r.Write(s.Touch)
 	for i := 0; i < len(r.Names) && !r.HasFailed(); i++ {
 		got, isCompacted, _ := s.collect(r, r.Names[i], 1, latest)
-		has := func(value string) bool {
-			return slices.ContainsFunc(got, func(change Change) bool { return change.Value == value })
+		has := map[string]bool{}
+		for _, change := range got {
+			has[change.Value] = true
 		}
-		if !isCompacted || !has(latest) || has(valueOf(write)) {
+		if !isCompacted || !has[latest] || has[valueOf(write)] {
 			continue
+		}
+		for _, later := range r.History.Of(s.Name()) { // the latest change that is gone has the best claim
+			if publishFunction.Is(later) && later.Status == history.OK && !has[valueOf(later)] {
+				write = later
+			}
 		}
 		var asked history.Operation // a subscription of this moment
 		r.Simulator(func() {
@@ -82,11 +88,15 @@ func (f *feed) judgeCompactions(in check.Input) *anomaly.Anomaly {
 			isInGap := skipped <= at && at < c.from()
 			wasNeverSeen := i == len(afterGaps)-1 && at == 0 && in.Readings != nil && f.isPassedOver(write) // any gap may have it
 			mustLast := write.Status == history.OK && write.Return.Event < c.first.Invoke.Event && in.MustLast(write)
-			if (isInGap || wasNeverSeen) && mustLast && !f.mayDiscard(in, write, c.first) {
-				claim := fmt.Sprintf("%s was told that the changes before position %d are compacted", c.first.Process, c.from())
-				err := anomaly.Contradicts(claim, valueOf(write), write, cmp.Or(c.previous, c.first))
-				return discarded(anomaly.Declarable(err, f.retentionFor(in, write, c.first)))
+			if !mustLast || !isInGap && !wasNeverSeen {
+				continue
 			}
+			if f.mayDiscard(in, write, c.first) { // and so all earlier writes
+				break
+			}
+			claim := fmt.Sprintf("%s was told that the changes before position %d are compacted", c.first.Process, c.from())
+			err := anomaly.Contradicts(claim, valueOf(write), write, cmp.Or(c.previous, c.first))
+			return discarded(anomaly.Declarable(err, f.retentionFor(in, write, c.first)))
 		}
 	}
 	return nil

@@ -271,16 +271,16 @@ func (sub *subscriber) prepareNext(err error) {
 	switch {
 	case server != nil && (c.IsGone(server) || slices.Contains(c.Outsiders(), server) || err != nil && c.IsDamaged(server)):
 		sub.node, sub.staysHome = c.After(sub.node), false
-	case sub.staysHome:
 	case refused != nil && refused.Redirect != "":
 		sub.node = refused.Redirect
+	case sub.staysHome:
 	case err != nil, sub.roams && c.Now() < c.Quiet():
 		sub.node = c.After(sub.node)
 	}
 }
 
-// startOver makes the subscriber read the whole stream again at its own server. It stays there if each healthy server has
-// served subscribers in the baseline. The subscriber that roams goes on instead, unless a crash may have reset the positions.
+// startOver makes the subscriber read the whole stream again at its own server. It leaves only for a redirect if each healthy
+// server has served subscribers in the baseline. The subscriber that roams goes on instead, unless a crash may have reset the positions.
 func (sub *subscriber) startOver() {
 	if !sub.FromNow && (!sub.roams || sub.test.checker.OrderEnd() != nil) {
 		sub.mustStartOver, sub.isStarting = true, true

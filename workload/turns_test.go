@@ -2,6 +2,7 @@ package workload_test
 
 import (
 	"testing"
+	"time"
 
 	"github.com/hmdsefi/faultline/faultline"
 	"github.com/hmdsefi/faultline/workload"
@@ -49,9 +50,25 @@ func TestServerMayNeverServeOneKindOfWrite(t *testing.T) {
 	}
 }
 
+func TestRateLimitHidesNoStalledWrite(t *testing.T) {
+	wantVerdict(t, 6, "a server does not serve writes", func(w *faultline.World) {
+		limited := rateLimited(time.Second/5, reply{Refusal: "slow down"})
+		s := addFronts(w, func(f *front, c command) reply {
+			if f.node.Boot() > 1 && c.Do == "delete" {
+				return reply{Refusal: "read-only"}
+			}
+			return limited(f, c)
+		})
+		workload.Add(w, withoutFailover, s.keys())
+		w.Faults(nil)
+		w.Script(killOf("n3"))
+	})
+}
+
 // A new version may redirect where the old one has forwarded.
 func TestRedirectToAServerThatServesIsAlwaysRight(t *testing.T) {
 	hasRestarted := func(f *front, _ command) bool { return f.node.Boot() > 1 }
 	wantVerdict(t, 3, "", turnsAway("keys", hasRestarted, reply{Leader: "n1"}))
+	wantVerdict(t, 3, "", turnsAway("stream", hasRestarted, reply{Leader: "n1"}))
 	wantVerdict(t, 3, "a server does not serve reads", turnsAway("keys", hasRestarted, reply{Leader: "n3"}))
 }

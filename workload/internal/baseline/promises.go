@@ -141,11 +141,13 @@ func (r *Run) AwaitEndOf(call *history.Operation, lifetime time.Duration, name s
 		return 0, false
 	}
 	age := cmp.Or(lifetime, spec.Forever)
-	margin = min(age/2, max(age/16, 4*r.Pace.Timeout)) // for a call, and for clocks that drift
+	margin = min(age/2, max(age/16, 16*r.result.Latency, 16*r.result.Slowest)) // for a call, and for clocks that drift
 	at := call.Invoke.Time + age - margin
 	switch wait := at - r.Now(); {
-	case wait > longestCheapWait && r.HasFaults(fault.Pause):
-		r.pauseAll(wait - min(r.Pace.Usual, wait/2)) // they must recover, because their timers have all expired
+	case r.HasFaults(fault.Pause):
+		if wait > max(longestCheapWait, 2*r.Pace.Usual) {
+			r.pauseAll(wait - r.Pace.Usual) // they must recover, because their timers have all expired
+		}
 	case wait > spec.DefaultDeadline && lifetime > 0:
 		const format = "%s is %v, and no run can test that, because the servers would have to be paused for that time; " +
 			"add a rule for fault.Pause, or let the system and the test have a limit of at most %v"

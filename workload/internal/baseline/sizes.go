@@ -117,8 +117,8 @@ func (r *Run) recoverFromSizes() {
 	switch slices.Sort(largest); {
 	case len(largest) > 0 && largest[0] < largest[len(largest)-1]: // some server has only the smaller values
 		blameSize(r.found, largest[len(largest)-1], largest[0])
-	case size > 0:
-		blameSize(r.found, size, size/4)
+	case size > 0: // nothing shows which of the sizes it takes
+		blameSize(r.found, size, 0)
 	}
 }
 

@@ -64,7 +64,7 @@ type Patient struct {
 // turn demands a goal of one server, which must serve it or turn it away as usual. The zero value demands nothing.
 type turn struct {
 	server  string
-	isUsual func(client.Result) bool
+	isUsual func(got client.Result, waited time.Duration) bool
 }
 
 // Read reads each part of a workload at some server.
@@ -84,7 +84,7 @@ func (p *Patient) Read(w Workload) *anomaly.Anomaly {
 func (p *Patient) Write(w Workload) *anomaly.Anomaly { return p.Reach(w.Name(), p.goalsOf(w)...) }
 
 // writeInTurn is like [Patient.Write], and demands each write of the next of some servers. A single server gets no turn.
-func (p *Patient) writeInTurn(w Workload, servers []string, isUsual func(client.Result) bool) *anomaly.Anomaly {
+func (p *Patient) writeInTurn(w Workload, servers []string, isUsual func(got client.Result, waited time.Duration) bool) *anomaly.Anomaly {
 	defer func() { p.turn = turn{} }()
 	for i, g := range p.goalsOf(w) {
 		if len(servers) > 1 {
@@ -213,7 +213,7 @@ func (p *Patient) tryServers(g Goal, failed map[string]*history.Operation, waite
 		got := p.Call(0, p.Make(g.Next), node)
 		failed[node] = got.Operation
 		isReached := func() bool { return got.IsOK() && (g.Wants == nil || got.Output == g.Wants) }
-		if node == p.turn.server && !isReached() && (got.IsOK() || p.turn.isUsual(got)) {
+		if node == p.turn.server && !isReached() && (got.IsOK() || p.turn.isUsual(got, waited)) {
 			p.turn = turn{}
 		}
 		if got.Redirect != "" && p.mayFollow(got.Redirect, servers) {

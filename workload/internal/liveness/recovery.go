@@ -245,18 +245,19 @@ func (r *recovery) checkAgreement(row *row) *anomaly.Anomaly {
 	return r.late(anomaly.Convergence, "the servers return different values", err)
 }
 
-// writeAgain demands each kind of write, and then a write at each server. The servers that confirm that write at once take
-// turns at the others.
+// writeAgain demands each kind of write, and then a write at each server.
 func (r *recovery) writeAgain() (found *anomaly.Anomaly) {
 	workloads := slices.DeleteFunc(slices.Clone(r.Workloads), func(w Workload) bool { return !r.mustServe(w.Name()) })
-	s := writeSurvey(r.Client, workloads)
-	s.ask(r.survivors(), func(*visit) bool { return false })
-	isUsual := func(got client.Result) bool { return r.Usual.writes().has(kindOf(got, r.Names)) }
-	for i, w := range workloads {
-		if found := r.writeInTurn(w, r.drawTurns(s.rows[i].served()), isUsual); found != nil {
+	isUsual := func(got client.Result, _ time.Duration) bool {
+		usual := r.Usual.writes()
+		return usual.has(kindOf(got, r.Names)) || !got.IsAnswered && usual.silent > 0
+	}
+	for _, w := range workloads {
+		if found := r.writeInTurn(w, r.drawTurns(w), isUsual); found != nil {
 			return found
 		}
 	}
+	s := writeSurvey(r.Client, workloads)
 	r.poll(s, func() bool {
 		found = r.askAll(s, r.Usual.writes())
 		r.Simulator(func() { r.Note(found) })
@@ -265,10 +266,16 @@ func (r *recovery) writeAgain() (found *anomaly.Anomaly) {
 	return found
 }
 
-// drawTurns returns those of some servers that must serve, beginning with any of them.
-func (r *recovery) drawTurns(servers []string) (turns []string) {
+// drawTurns returns the servers that have confirmed writes in the baseline, and that must still serve. Any of them may come first.
+func (r *recovery) drawTurns(w Workload) (turns []string) {
+	if r.Usual == nil {
+		return nil
+	}
 	r.Simulator(func() {
-		servers = slices.DeleteFunc(servers, func(name string) bool { return r.IsDamaged(r.Parts.Sim.Node(name)) })
+		servers := slices.DeleteFunc(slices.Clone(r.Usual.writers[w.Name()]), func(name string) bool {
+			server := r.Parts.Sim.Node(name)
+			return r.IsGone(server) || r.IsDamaged(server)
+		})
 		if len(servers) > 0 {
 			first := r.Parts.Sim.Stream("workload/turns").Below(0, uint64(len(servers)))
 			turns = client.BeginningWith(servers[first], servers)

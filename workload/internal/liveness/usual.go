@@ -107,9 +107,12 @@ func Observe(me *client.Client, workloads []Workload) (*Usual, error) {
 // ObserveTurns asks each server that has confirmed a write for all other writes of a workload. A follower may forward
 // only some kinds of write, and a server of some shards only some keys.
 func (u *Usual) ObserveTurns(p *Patient, w Workload) (found *anomaly.Anomaly) {
-	note := func(got client.Result) bool {
-		u.ofWrites.kinds[kindOf(got, p.Names)] = true
-		return true
+	note := func(got client.Result, waited time.Duration) bool {
+		kind := kindOf(got, p.Names)
+		if waited >= spec.BusyFor { // a rate limit would have ended
+			u.ofWrites.kinds[kind] = true
+		}
+		return u.ofWrites.has(kind)
 	}
 	servers := u.writers[w.Name()]
 	for i := 0; i < len(servers) && len(servers) > 1 && found == nil; i++ {
