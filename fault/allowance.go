@@ -36,7 +36,7 @@ func (in *Injector) Allowances(rules Rules) (list []Allowance) {
 			continue
 		}
 		a := Allowance{Rule: r, For: r.For, IsLong: r.long}
-		if mayOutlast && !r.long && r.For == r.builtInFor {
+		if mayOutlast && !r.long && r.mayBeOutlasted() {
 			a.For = Span{}
 		}
 		if slices.Contains(r.Picks, SameMinority) && !slices.ContainsFunc(r.Picks, func(p Pick) bool { return p == One || p == Minority }) {
@@ -56,6 +56,9 @@ func (in *Injector) Allowances(rules Rules) (list []Allowance) {
 	}
 	return list
 }
+
+// mayBeOutlasted reports whether a search may let a fault last longer than the rule's For.
+func (r *Rule) mayBeOutlasted() bool { return r.outlasts && r.For == r.builtIn.lasts }
 
 // startsSpares reports whether the rule starts spare nodes, which can accompany a fault on any server.
 func (r *Rule) startsSpares() bool { return r.Kind == Join && r.Target.Group == "spares" }

@@ -8,7 +8,7 @@ package fault
 func Dependency(node string) Rules {
 	target, lasts := Target{Nodes: []string{node}}, Span{50 * ms, 2 * sec}
 	return thinned(Rules{
-		{Name: node + "-restart", Kind: Kill, Weight: 30, Every: 5 * sec, For: lasts, Brief: true, Target: target, builtInFor: lasts},
+		{Name: node + "-restart", Kind: Kill, Weight: 30, Every: 5 * sec, For: lasts, Brief: true, Target: target, builtIn: timing{lasts: lasts}, outlasts: true},
 		{Name: node + "-isolate", Kind: Isolate, Weight: 25, Every: 5 * sec, For: lasts, Brief: true, Target: target},
 		{Name: node + "-clog", Kind: Clog, Weight: 20, Every: 5 * sec, For: lasts, Brief: true, Target: target, Profiles: []string{"", "in", "out"}},
 		{Name: node + "-reset", Kind: StreamReset, Weight: 20, Every: 3 * sec, Target: target},

@@ -17,7 +17,7 @@ type timing struct {
 // paced marks rules that follow [Rules.AtPace] for as long as nobody changes their timing.
 func paced(rules Rules) Rules {
 	for i, r := range rules {
-		rules[i].shipped = timing{r.Every, r.For}
+		rules[i].builtIn = timing{r.Every, r.For}
 	}
 	return rules
 }
@@ -36,7 +36,7 @@ func (r Rules) AtPace(takeover time.Duration) Rules {
 	out, mayOutlast := slices.Clone(r), !r.reliesOnShortFaults()
 	for i := range out {
 		rule := &out[i]
-		if rule.Every == 0 || rule.shipped != (timing{rule.Every, rule.For}) {
+		if rule.Every == 0 || rule.builtIn != (timing{rule.Every, rule.For}) {
 			continue
 		}
 		stretch(&rule.Every)
@@ -53,5 +53,5 @@ func (r Rules) AtPace(takeover time.Duration) Rules {
 
 // reliesOnShortFaults reports whether a test has shortened one of the default rules.
 func (r Rules) reliesOnShortFaults() bool {
-	return slices.ContainsFunc(r, func(rule Rule) bool { return rule.preset && rule.For.Max < rule.builtInFor.Max })
+	return slices.ContainsFunc(r, func(rule Rule) bool { return rule.preset && rule.For.Max < rule.builtIn.lasts.Max })
 }

@@ -64,17 +64,17 @@ type Rule struct {
 	// Nth is drawn for each fault with a trigger, see [Trigger].
 	Nth Range
 
-	callbacks  bool   // off for ordinary Go programs, see Rules.ForPrograms
-	programs   bool   // on for ordinary Go programs only
-	preset     bool   // of Default, and not Brief for ordinary Go programs
-	thinned    bool   // a seed may leave out its faults, see Thin
-	searched   bool   // only the search of call sites uses it
-	long       bool   // of LongOutages; only AddLongOutage draws it
-	onlyHTTP   bool   // it strikes only outgoing HTTP calls
-	builtInFor Span   // For as this package has set it; while it is unchanged, the search may exceed it
-	shipped    timing // as this package has set it; see Rules.AtPace
-	refines    []Kind // it is off unless another rule has one of these kinds; nil if it stands alone
-	wrong      error  // this is no rule, but a mistake in how the set was made
+	callbacks bool   // off for ordinary Go programs, see Rules.ForPrograms
+	programs  bool   // on for ordinary Go programs only
+	preset    bool   // of Default, and not Brief for ordinary Go programs
+	thinned   bool   // a seed may leave out its faults, see Thin
+	searched  bool   // only the search of call sites uses it
+	long      bool   // of LongOutages; only AddLongOutage draws it
+	onlyHTTP  bool   // it strikes only outgoing HTTP calls
+	builtIn   timing // as this package has set it; see Rules.AtPace
+	outlasts  bool   // the search may exceed For, for as long as that is the built-in one
+	refines   []Kind // it is off unless another rule has one of these kinds; nil if it stands alone
+	wrong     error  // this is no rule, but a mistake in how the set was made
 }
 
 // AnyPoint, as the [Trigger.Point] of a rule, stands for one of the points that
@@ -139,7 +139,7 @@ func Default() Rules {
 	rules = append(rules, Rule{Kind: Terminate, Weight: 50, Every: 4 * time.Second, For: Span{20 * time.Millisecond, time.Second}, Target: servers, programs: true})
 	for i := range rules {
 		rules[i].Brief, rules[i].preset, rules[i].thinned = true, true, true
-		rules[i].builtInFor = rules[i].For
+		rules[i].outlasts = true
 	}
 	return append(paced(rules), defaultCalls()...)
 }

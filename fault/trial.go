@@ -311,7 +311,7 @@ func (r *Rule) allows(typ *trialType) bool {
 	if r.Kind != typ.kind || len(r.Whens) > 0 || r.Target.Role != "" || r.File != "" {
 		return false
 	}
-	if typ.outlasts && (r.For != r.builtInFor || r.For.Max == 0) {
+	if typ.outlasts && (!r.mayBeOutlasted() || r.For.Max == 0) {
 		return false
 	}
 	allowsAll := len(r.Profiles) == 0 && r.Kind.actsOnCall()
