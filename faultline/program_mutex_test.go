@@ -226,7 +226,10 @@ func TestCheckThatWaitsForProgramIsNamed(t *testing.T) {
 				}
 			})
 			w.Invariant("it ticks", func(*Node) error {
-				<-ticks
+				if w.Sim().Now().Sub(0) >= time.Second {
+					<-ticks
+					<-ticks
+				}
 				return nil
 			})
 		})
@@ -236,5 +239,5 @@ func TestCheckThatWaitsForProgramIsNamed(t *testing.T) {
 	child.Env = append(cleanEnv(), "IS_CHILD=1", "FAULTLINE_ARTIFACTS=off")
 	output, _ := child.CombinedOutput() // it fails
 	o := outcome{text: string(output)}
-	o.wants(t, `the function of "it ticks" waits for a channel`, "guard it with a mutex", "program_mutex_test.go:")
+	o.wants(t, "faultline: timeout at 1", `the function of "it ticks" waits for a channel`, "guard it with a mutex", "program_mutex_test.go:")
 }

@@ -35,6 +35,7 @@ type execution struct {
 	conditions run.Conditions // of the experiment; zero without one
 
 	progress atomic.Uint64          // events that have begun, for the watchdog
+	now      atomic.Int64           // the virtual time of the last one; only with the simulated runtime
 	activity atomic.Pointer[string] // what runs outside of events, for the watchdog
 
 	connections *connections.Watcher // nil unless the run looks for leaks
@@ -177,6 +178,20 @@ func (e *execution) watch(deadline time.Time) *Result {
 	return e.result()
 }
 
+// publishTime lets the watchdog's goroutine see the virtual time. A run that hangs keeps the simulated runtime, so no second
+// run can find out when it has hung.
+func (e *execution) publishTime(cfg *kernel.Config) {
+	next := cfg.Switch
+	cfg.Switch = func(n *kernel.Node) {
+		if now := int64(e.Sim.Now()); now != e.now.Load() {
+			e.now.Store(now)
+		}
+		if next != nil {
+			next(n)
+		}
+	}
+}
+
 // waitsInCallback explains a check, a role or a state that hangs. It takes its name, and what it waits for.
 const waitsInCallback = `the function of %q waits for %s, but no virtual time passes until it returns
 let the program keep its state in a variable, guard it with a mutex, and read that variable there`
@@ -196,6 +211,7 @@ func (e *execution) abandon(reason string) *Result {
 	x.Failure = &kernel.Failure{
 		Kind:    failure.KindTimeout,
 		Check:   failure.KindTimeout,
+		Time:    kernel.Time(e.now.Load()),
 		Event:   x.Begun,
 		Message: reason,
 		Stack:   stack,

@@ -121,6 +121,7 @@ func newExecution(r Recipe) *execution {
 	var err error
 	if simgo.Available() {
 		rt, err = simgo.New(&cfg)
+		e.publishTime(&cfg)
 	}
 	e.newSim(cfg)
 	e.Start = draws.NewStart(e.Sim, r.Options.Start, r.Options.VaryStart, r.Replay != nil)
