@@ -14,6 +14,13 @@ import (
 // command run in the order of their calls, and a server is not ready until they have succeeded, see [World.Ready].
 type Step func(op *Operator) error
 
+// ErrResultLost says that an earlier try of a step has taken effect, and that its result cannot be had again. An example is an init
+// that returns its key only once. Return it, or an error that wraps it, where an operator would begin again with empty disks.
+//
+// If a crash has interrupted a step of [Command.AfterFirstStart], and this stays its error, the run ends with a note and without
+// a verdict. In any other run it is an error like any other.
+var ErrResultLost = programs.ErrResultLost //faultline:allow package-var it never changes
+
 // Operator is what a [Step] can use.
 type Operator struct {
 	// Node is the name of the server.
@@ -26,8 +33,8 @@ type Operator struct {
 // AfterFirstStart takes a step on each server of the command until it has succeeded once. Seeds that reuse the disks of an
 // earlier start skip it, and get its results. It is not repeated for a server that has lost its disk.
 //
-// A crash during the first start can interrupt the step. If it never succeeds afterward, that run ends with a note, because an
-// init may have lost its only response.
+// A crash during the first start can interrupt the step. If it never succeeds afterward, that run fails, unless the step returns
+// [ErrResultLost].
 func (c *Command) AfterFirstStart(step Step) *Command {
 	return c.addStep("AfterFirstStart", step, true)
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
+	"github.com/hmdsefi/faultline/kernel"
 )
 
 const vaultPackage = "./testdata/vault"
@@ -119,34 +120,51 @@ func TestToolMeetsTheLockOfItsServer(t *testing.T) {
 func TestStepThatNeverSucceeds(t *testing.T) {
 	faultline.ContinueSimulated(t)
 	out, err := faultline.Once(faultline.Options{ReadyWithin: 2 * time.Second, ColdStarts: 100}, 1, func(w *faultline.World) {
-		vault(w, "a").AfterFirstStart(func(*faultline.Operator) error { return errors.New("no such role") })
+		// Without an interruption, no result can be lost.
+		vault(w, "a").AfterFirstStart(func(*faultline.Operator) error { return fmt.Errorf("no such role: %w", faultline.ErrResultLost) })
 	})
 	if err != nil || out.Failure == nil || !strings.Contains(out.Failure.Message, "a is not ready: step 1 of its operator fails: no such role") {
 		t.Error(err, out.Failure)
 	}
 }
 
-// A crash can take the only response of an init. That is no bug of the server.
-func TestInterruptedInitIsNoFailure(t *testing.T) {
-	t.Setenv("FAULTLINE_CHECK_DETERMINISM", "1")
+// A crash can take the only response of an init. Only the test can say that this is no bug of the server.
+func TestInterruptedInit(t *testing.T) {
 	faultline.ContinueSimulated(t)
+	errRefused := errors.New("it is initialized")
 	refusals := 0
-	faultline.Run(t, faultline.Options{Seeds: 6, Duration: time.Second, ReadyWithin: 4 * time.Second, ColdStarts: 100}, func(w *faultline.World) {
-		w.Faults(fault.Default().Only(fault.Kill))
-		vault(w, "a").AfterFirstStart(func(op *faultline.Operator) error {
-			err := initVault(op)
-			if err != nil && strings.Contains(err.Error(), "already initialized") {
-				refusals++
+	for seed := range uint64(8) {
+		isRefused := false
+		failureWith := func(refusal error) *kernel.Failure {
+			options := faultline.Options{Duration: time.Second, ReadyWithin: 4 * time.Second, ColdStarts: 100}
+			out, err := faultline.Once(options, seed+1, func(w *faultline.World) {
+				isRefused = false
+				w.Faults(fault.Default().Only(fault.Kill))
+				vault(w, "a").AfterFirstStart(func(op *faultline.Operator) error {
+					err := initVault(op)
+					if isRefused = err != nil && strings.Contains(err.Error(), "already initialized"); isRefused {
+						return refusal
+					}
+					return err
+				})
+			})
+			if err != nil {
+				t.Fatal(err)
 			}
-			return err
-		})
-		w.Final("the key is known", func() error {
-			if w.Result("KEY") == "" {
-				return errors.New("it is not")
-			}
-			return nil
-		})
-	})
+			return out.Failure
+		}
+		f := failureWith(errRefused)
+		if !isRefused {
+			continue
+		}
+		refusals++
+		if f == nil || !strings.Contains(f.Message, "it is initialized") || !strings.Contains(f.Message, "return faultline.ErrResultLost") {
+			t.Errorf("seed %d: without the declaration, the failure is %v", seed+1, f)
+		}
+		if f := failureWith(fmt.Errorf("init: %w", faultline.ErrResultLost)); f != nil {
+			t.Errorf("seed %d: with the declaration, the failure is %v", seed+1, f)
+		}
+	}
 	if refusals == 0 {
 		t.Error("no crash has hit the init")
 	}

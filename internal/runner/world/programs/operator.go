@@ -22,6 +22,9 @@ type Step struct {
 	IsOnce bool // it is not repeated after it has succeeded
 }
 
+// ErrResultLost is the error with which a step declares that an operator would begin again with empty disks.
+var ErrResultLost = errors.New("the result of an earlier try is lost") //faultline:allow package-var it never changes
+
 // Operator takes the steps of a command on one of its machines, in a process beside the server.
 type Operator struct {
 	Machine *machines.Machine
@@ -182,17 +185,22 @@ func (p *Set) Result(name string) (value string) {
 }
 
 // InterruptedStep returns a server that runs, and whose one-time step has failed ever since a fault interrupted it. It returns
-// nil if there is none, or if a program has failed, because no lost result explains that.
-func (p *Set) InterruptedStep() *machines.Machine {
+// nil if there is none, or if a program has failed, because no lost result explains that. isLost says that the last error of each
+// such step is [ErrResultLost].
+func (p *Set) InterruptedStep() (server *machines.Machine, isLost bool) {
 	if slices.ContainsFunc(p.Exits(), func(e simgo.Exit) bool { return e.Code != 0 }) {
-		return nil
+		return nil, false
 	}
 	for _, o := range p.operators {
-		if o.isUnsure && o.Machine.Alive() {
-			return o.Machine
+		if !o.isUnsure || !o.Machine.Alive() {
+			continue
 		}
+		if !errors.Is(o.err, ErrResultLost) {
+			return o.Machine, false
+		}
+		server = cmp.Or(server, o.Machine)
 	}
-	return nil
+	return server, server != nil
 }
 
 // Steps is what the operators of a run have done. It belongs to the disks of that run.

@@ -139,11 +139,8 @@ func (s *Phase) Run(until kernel.Time) bool {
 	s.Plan.Postpone()
 	switch {
 	case !isOver:
-	case !s.ready && len(s.crash) > 0 && s.Programs.InterruptedStep() != nil:
-		s.isVoid = true
-		s.Programs.AddRemark(run.Remark{IsNote: true, Text: fmt.Sprintf(voidRun, s.Programs.InterruptedStep().Name())})
 	case !s.ready:
-		s.fail(s.whyNotReady())
+		s.endUnready()
 	case s.First.failure != nil:
 		s.fail(s.First.problem())
 	default:
@@ -152,8 +149,23 @@ func (s *Phase) Run(until kernel.Time) bool {
 	return false
 }
 
-const voidRun = "a crash has interrupted a step of AfterFirstStart on %s, and the step has failed since then; " +
-	"its only result may be lost, so such a run ends without a verdict"
+// endUnready fails a run whose system has not become ready, unless the test has declared that an operator would begin again.
+func (s *Phase) endUnready() {
+	const (
+		interrupted = "a crash has interrupted a step of AfterFirstStart on %s"
+		isDeclared  = interrupted + ", and the step has returned faultline.ErrResultLost; such a run ends without a verdict"
+		hint        = "\n" + interrupted + "; if an operator would begin again with empty disks after this error, return faultline.ErrResultLost"
+	)
+	switch server, isLost := s.Programs.InterruptedStep(); {
+	case server == nil || len(s.crash) == 0:
+		s.fail(s.whyNotReady())
+	case isLost:
+		s.isVoid = true
+		s.Programs.AddRemark(run.Remark{IsNote: true, Text: fmt.Sprintf(isDeclared, server.Name())})
+	default:
+		s.fail(s.whyNotReady() + fmt.Sprintf(hint, server.Name()))
+	}
+}
 
 // IsVoid reports whether the run says nothing about the system. A real operator would begin again with empty disks.
 func (s *Phase) IsVoid() bool { return s.isVoid }
