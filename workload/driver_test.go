@@ -341,7 +341,11 @@ func TestAcceptedPanicOfEveryRunFails(t *testing.T) {
 	acceptEntries(t, told.New)
 	pattern := "^" + t.Name() + "$"
 	wantOutput(t, childOutput(pattern, "PANICS=always"), "--- FAIL: "+t.Name()+" ", "accepted failures have ended all runs before their checks")
-	wantOutput(t, childOutput(pattern, "PANICS=sometimes"), "had accepted failures", "\nPASS\n")
+	wantOutput(t, childOutput(pattern, "PANICS=sometimes", protocol.WantNotices), "had accepted failures", "\nPASS\n", string(protocol.RunChecked))
+	part := childOutput(pattern, "PANICS=always", "FAULTLINE_FROM=2", "FAULTLINE_SEEDS=2", protocol.WantNotices) // of a sweep
+	if !strings.Contains(part, string(protocol.RunCutShort)) || strings.Contains(part, string(protocol.RunChecked)) {
+		t.Errorf("a sweep does not hear that no run was checked:\n%s", part)
+	}
 }
 
 // The user edits both the system and the test, and the test no longer calls Unexpected.

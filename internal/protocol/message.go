@@ -60,6 +60,10 @@ const (
 	ChildCrashed MessageKind = "child-crashed"
 	// SearchEnded says that a systematic search is over. The body is a [SearchAccount] as JSON.
 	SearchEnded MessageKind = "search-ended"
+	// RunCutShort says that an accepted failure has ended a run of a workload before its checks. The body is the test's name.
+	RunCutShort MessageKind = "run-cut-short"
+	// RunChecked says that a run of a workload has reached its checks. The body is the test's name.
+	RunChecked MessageKind = "run-checked"
 	// DiskFull says that results or an artifact could not be written to the real disk. The body is the error.
 	DiskFull MessageKind = "disk-full"
 )

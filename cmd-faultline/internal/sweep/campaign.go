@@ -365,7 +365,7 @@ func (c *Campaign) save(t *target, o outcome) ([]findings.Finding, error) {
 	for _, s := range o.Searched {
 		t.searched[s.Search] += s.Runs
 	}
-	if r.Len() == 0 && len(r.Failures) == 0 {
+	if r.Len() == 0 && len(r.Failures) == 0 && len(r.Properties) == 0 {
 		return nil, nil
 	}
 	if r.Len() == 0 { // its failures are those of a search

@@ -99,6 +99,7 @@ func (r *result) add(p *process) {
 			r.After++
 		}
 	}
+	r.addChecks(p)
 	for _, c := range p.coverage {
 		for _, q := range c.Properties {
 			r.addProperty(findings.Property{Kind: q.Kind, Name: q.Name, Seen: int64(q.Seen)})

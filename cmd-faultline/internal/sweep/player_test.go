@@ -131,6 +131,10 @@ func playTest(results *os.File, test, behavior, once string, first, count int) i
 		case behavior == "has a wrong first run" && i == first:
 			const line = `{"package":"p","test":"%s","seed":"0x%016x","guided":"0x%016[2]x:baseline","result":"fail","kind":"final"}`
 			_, _ = fmt.Fprintf(results, line+"\n", test, i)
+		case behavior == "cut short" && i == 50:
+			protocol.Notify(protocol.RunChecked, test)
+		case behavior == "cut short":
+			protocol.Notify(protocol.RunCutShort, test)
 		case behavior == "undecided" && i == 7:
 			result = `"result":"undecided"`
 		case behavior == "rare, too" && i == 50:

@@ -27,6 +27,8 @@ type process struct {
 	lastWords string // the same up to a crash
 	crashed   string // see crash
 	searched  []protocol.SearchAccount
+	cutShort  []string // the tests with a [protocol.RunCutShort]
+	checked   []string // the tests with a [protocol.RunChecked]
 	state     *os.ProcessState
 }
 
@@ -99,6 +101,7 @@ func runProcess(ctx context.Context, b *Binary, pattern string, w *watch, vars .
 			p.searched = append(p.searched, s)
 		}
 	}
+	p.cutShort, p.checked = out.Notices(protocol.RunCutShort), out.Notices(protocol.RunChecked)
 	if cause, full := out.Notice(protocol.DiskFull); full {
 		return p, fullDiskError(cause)
 	}

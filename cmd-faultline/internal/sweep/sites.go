@@ -65,8 +65,9 @@ func searchVariables() []string {
 	return []string{"FAULTLINE_ARTIFACTS=off", "FAULTLINE_SHRINK=off", "FAULTLINE_KEEP_GOING=1"}
 }
 
-// addSearchFailures adds the failures of such a process.
+// addSearchFailures adds the failures of such a process, and whether its runs were checked.
 func (r *result) addSearchFailures(p *process) {
+	r.addChecks(p)
 	for _, l := range p.lines {
 		if l.HasFailed() && l.Guided != "" { // pins and plain seeds have no further name
 			r.addFailure(failureOf(l))

@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -22,7 +23,7 @@ type Status struct {
 type TestStatus struct {
 	findings.Test
 	findings.Totals
-	Broken   error          // why it is not run any more
+	Broken   error          // why it is not run any more, or why its runs say nothing
 	Spent    time.Duration  // real time of its processes in this campaign
 	Searched map[string]int // counts the runs of this campaign for each systematic search
 }
@@ -37,7 +38,7 @@ func (c *Campaign) Status() (Status, error) {
 		if err != nil {
 			return s, err
 		}
-		s.Tests = append(s.Tests, TestStatus{Test: t.test, Totals: sum, Broken: t.broken, Spent: t.spent, Searched: maps.Clone(t.searched)})
+		s.Tests = append(s.Tests, TestStatus{Test: t.test, Totals: sum, Broken: cmp.Or(t.broken, errIfUnchecked(t.test, sum)), Spent: t.spent, Searched: maps.Clone(t.searched)})
 	}
 	return s, nil
 }

@@ -273,7 +273,7 @@ func (l *loop) learn(a *attempt) {
 	a.outcome.MayBeAccepted = !l.policy.Accepted.IsEmpty() || protocol.SweepsAccept()
 	a.outcome.IsAccepted = a.outcome.Failed && a.isAccepted() && l.Env.OwnSeeds() || a.isUndecided()
 	l.plan.Learn(a.outcome)
-	l.sweep.checked.add(a)
+	l.sweep.checked.add(l.Test.Name, a)
 	l.endIfFutile(a)
 }
 

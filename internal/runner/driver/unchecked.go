@@ -22,13 +22,18 @@ type checkedRuns struct {
 }
 
 // add counts a run that the plan has learned of. A pin and a run that only prepares a search stand for no other run.
-func (c *checkedRuns) add(a *attempt) {
+// faultline sweep hears of the first run of each sort at once, because it may end this process.
+func (c *checkedRuns) add(test string, a *attempt) {
 	switch {
 	case a.job.pinned || a.job.nearPin || isPreparation(a.job.experiment):
 	case a.outcome.IsAccepted && a.outcome.HasWorkload && !hasReachedChecks(a.run):
-		c.cutShort++
-	default:
-		c.hasChecked = true
+		if c.cutShort++; c.cutShort == 1 {
+			protocol.Notify(protocol.RunCutShort, test)
+		}
+	case !c.hasChecked:
+		if c.hasChecked = true; a.outcome.HasWorkload {
+			protocol.Notify(protocol.RunChecked, test)
+		}
 	}
 }
 
@@ -44,7 +49,7 @@ func hasReachedChecks(x *run.Result) bool {
 }
 
 // failIfUnchecked fails a test whose runs have all ended at accepted failures. It spares a process that has made only a chosen
-// part of the test's runs.
+// part of the test's runs. faultline sweep applies the rule to the sum of such parts.
 func (s *Sweep) failIfUnchecked() {
 	s.T.Helper()
 	isPart := s.Env.From != nil || s.Env.Batch != nil || s.Test.SelectsSubtests()
