@@ -125,9 +125,13 @@ func (r *Request) writeWorkspace(ctx context.Context, dir, own string, files *ov
 	}
 	work.Use = append(work.Use, struct{ DiskPath string }{dir})
 	path = filepath.Join(dir, "go.work")
-	return path, errors.Join(
+	err = errors.Join(
 		os.WriteFile(filepath.Join(dir, "go.mod"), fmt.Appendf(nil, "module faultline.test\n\ngo %s\n\nrequire %s %s\n%s", leastGo, library, libraryVersion, requirements+servers), 0o600),
 		os.WriteFile(path, work.text(), 0o600))
+	if err != nil || inWorkspace || len(vendored) > 0 {
+		return path, err
+	}
+	return path, work.hideOverlaps(ctx, root, path)
 }
 
 // addLibrary returns the version of the library to require, given that of this command. A command that
