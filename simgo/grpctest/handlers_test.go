@@ -64,21 +64,44 @@ func logCalls(ctx context.Context, in any, _ *grpc.UnaryServerInfo, handler grpc
 	return out, err
 }
 
-func serveMemory(options ...grpc.ServerOption) {
+// serveMemory serves the keys. With a leader, it only forwards the calls to that server.
+func serveMemory(leader string, options ...grpc.ServerOption) {
 	l, err := net.Listen("tcp", ":50051")
 	if err != nil {
 		log.Fatal(err)
 	}
 	m, s := &memory{values: map[string]string{}}, grpc.NewServer(options...)
 	methods := []grpc.MethodDesc{{MethodName: "Put", Handler: _Memory_Handler(m.put)}, {MethodName: "Get", Handler: _Memory_Handler(m.get)}}
+	if leader != "" {
+		conn, err := dialMemory(leader)
+		if err != nil {
+			log.Fatal(err)
+		}
+		methods[0].Handler, methods[1].Handler = _Memory_Handler(follower{conn}.put), _Memory_Handler(follower{conn}.get)
+	}
 	s.RegisterService(&grpc.ServiceDesc{ServiceName: "Memory", Methods: methods}, nil)
 	log.Fatal(s.Serve(l))
 }
 
+func dialMemory(server string) (*grpc.ClientConn, error) {
+	return grpc.NewClient("passthrough:///"+server+":50051", grpc.WithTransportCredentials(insecure.NewCredentials()))
+}
+
+// follower passes each call on to the leader.
+type follower struct{ leader *grpc.ClientConn }
+
+func (f follower) put(ctx context.Context, pair *wrapperspb.StringValue) (any, error) {
+	out := new(wrapperspb.StringValue)
+	return out, f.leader.Invoke(ctx, "/Memory/Put", pair, out)
+}
+
+func (f follower) get(ctx context.Context, key *wrapperspb.StringValue) (any, error) {
+	out := new(wrapperspb.StringValue)
+	return out, f.leader.Invoke(ctx, "/Memory/Get", key, out)
+}
+
 func callMemory(c workload.Call, method, in string) (string, error) {
-	conn, err := workload.Connection(c, func() (*grpc.ClientConn, error) {
-		return grpc.NewClient("passthrough:///"+c.Node+":50051", grpc.WithTransportCredentials(insecure.NewCredentials()))
-	})
+	conn, err := workload.Connection(c, func() (*grpc.ClientConn, error) { return dialMemory(c.Node) })
 	if err != nil {
 		return "", err
 	}
@@ -87,10 +110,14 @@ func callMemory(c workload.Call, method, in string) (string, error) {
 	return out.GetValue(), err
 }
 
-func memoryWorld(options ...grpc.ServerOption) func(*faultline.World) {
+// memoryWorld has two servers. Clients call only one of them.
+func memoryWorld(called string, options ...grpc.ServerOption) func(*faultline.World) {
 	return func(w *faultline.World) {
-		w.GoServers(1, func(*faultline.Node) { serveMemory(options...) })
-		workload.Add(w, workload.Options{Without: workload.Progress}, workload.Keys{
+		servers := map[string]*faultline.Node{
+			"leader":   w.GoServer("leader", func(*faultline.Node) { serveMemory("", options...) }),
+			"follower": w.GoServer("follower", func(*faultline.Node) { serveMemory("leader") }),
+		}
+		workload.Add(w, workload.Options{Without: workload.Progress, LargestValue: 256, Servers: []*faultline.Node{servers[called]}}, workload.Keys{
 			Put: func(c workload.Call, key, value string) error {
 				_, err := callMemory(c, "Put", key+"="+value)
 				return err
@@ -108,9 +135,13 @@ func TestUnaryResponseHasItsLine(t *testing.T) {
 		t.Skip("builds a test binary with the simulated runtime")
 	}
 	faultline.ContinueSimulated(t)
-	forms := map[string][]grpc.ServerOption{"plain": nil, "intercepted": {grpc.UnaryInterceptor(logCalls)}}
-	if options, isChild := forms[os.Getenv("SERVER_FORM")]; isChild {
-		faultline.Run(t, faultline.Options{Seeds: 1}, memoryWorld(options...))
+	forms := map[string]func(*faultline.World){
+		"plain":       memoryWorld("leader"),
+		"intercepted": memoryWorld("leader", grpc.UnaryInterceptor(logCalls)),
+		"forwarded":   memoryWorld("follower"),
+	}
+	if world, isChild := forms[os.Getenv("SERVER_FORM")]; isChild {
+		faultline.Run(t, faultline.Options{Seeds: 1}, world)
 		return
 	}
 	text, err := os.ReadFile("handlers_test.go")
@@ -121,6 +152,9 @@ func TestUnaryResponseHasItsLine(t *testing.T) {
 		child := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
 		child.Env = append(child.Environ(), "SERVER_FORM="+form, "FAULTLINE_ARTIFACTS=off", "FAULTLINE_SHRINK=off", "FAULTLINE_KEEP_GOING=0")
 		output, _ := child.CombinedOutput() // it fails
+		if isForwarded := strings.Contains(string(output), "by way of follower"); isForwarded != (form == "forwarded") {
+			t.Errorf("%s: the output names the wrong server:\n%s", form, output)
+		}
 		for _, comment := range []string{"confirms", "responds"} {
 			before, _, _ := strings.Cut(string(text), " // "+comment+"\n")
 			if place := fmt.Sprintf("(handlers_test.go:%d)", strings.Count(before, "\n")+1); !strings.Contains(string(output), place) {

@@ -19,8 +19,9 @@ type handled struct {
 // watchHandlers is called on a goroutine that has read from a connection.
 func (f *Follower) watchHandlers(c channel) {
 	var until uint64
+	mayBeForwarded := !f.isClient[c.from] && f.wire.roundTrips.isForwardedOn(c)
 	for _, call := range slices.Concat(f.wire.calls, f.wire.samples) {
-		if call.Process == c.from && !call.IsDelivery && isDuring(&call, f.machines.Sim.Event()) {
+		if (call.Process == c.from || mayBeForwarded) && !call.IsDelivery && isDuring(&call, f.machines.Sim.Event()) {
 			until = max(until, call.Return.Event)
 		}
 	}
@@ -33,8 +34,7 @@ func (f *Follower) watchHandlers(c channel) {
 	})
 }
 
-// function returns the name of the handler.
-func (h handled) function() string { return h.code.Stack[len(h.code.Stack)-1].Function }
+func handlerName(code *kernel.Code) string { return code.Stack[len(code.Stack)-1].Function }
 
 // handlerOf returns the line of the handler that has last returned before a response. It returns nil if there is none, or if
 // handlers have returned from different lines at once, because either may have served the call.
@@ -45,7 +45,7 @@ func (w *wire) handlerOf(s send, call *run.Call) *kernel.Code {
 	})
 	mayServe := func(h handled) bool {
 		isOfCall := h.request.channel == channel{s.connection, s.to, s.from} && isDuring(call, h.request.event)
-		return isOfCall && h.order < s.order && (!isKnown || h.function() == usual.function())
+		return isOfCall && h.order < s.order && (!isKnown || handlerName(h.code) == handlerName(usual.code))
 	}
 	latest, ok := last(w.returns, mayServe)
 	isRival := func(h handled) bool {

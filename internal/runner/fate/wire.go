@@ -29,6 +29,8 @@ type wire struct {
 	samples []run.Call // show which handlers serve such calls
 	returns []handled  // of the handlers of both kinds of call
 
+	roundTrips roundTrips
+
 	requests map[int]channel // over which a call has last sent its value, by the call's ID
 	senders  map[channel]*kernel.Code
 	heard    map[string]moment // when each server has last read from another server
@@ -73,6 +75,7 @@ func (f *Follower) watchWire() {
 	w.arrived, w.read, w.deliveries = tails{}, tails{}, map[channel]moment{}
 	w.senders, w.heard = map[channel]*kernel.Code{}, map[string]moment{}
 	w.requests = map[int]channel{}
+	w.roundTrips = roundTrips{partial: map[channel][]byte{}, streams: map[streamID]*roundTrip{}}
 	if streams := f.machines.Streams; streams != nil {
 		streams.Tap(f.noteTransfer)
 	}
@@ -86,8 +89,10 @@ func (f *Follower) noteTransfer(t stream.Transfer) {
 	switch {
 	case t.Movement == stream.Written && isClient:
 		f.noteRequest(out, t.Data)
+		f.noteFrames(out, t.Data)
 	case t.Movement == stream.Written && t.Node != t.Peer:
 		f.noteSend(out, t.Data, t.Author)
+		f.noteFrames(out, t.Data)
 	case t.Movement == stream.Arrived && !isClient && t.Node != t.Peer:
 		at, has := f.now().atLatest(t.Node, "net/deliver"), f.wire.arrived.add(in, t.Data)
 		f.wire.deliveries[in] = at
@@ -308,6 +313,9 @@ func (w *wire) responseTo(call *run.Call) (r response, ok bool) {
 		r.code = cmp.Or(w.handlerOf(r.send, call), r.code)
 	}
 	if original, isRelayed := last(during, func(s send) bool { return r.relays(s, during) && w.lastRead(s, r.event) > 0 }); ok && isRelayed {
+		return response{original, r.from}, true
+	}
+	if original, isForwarded := w.forwarded(r.send, call); isForwarded {
 		return response{original, r.from}, true
 	}
 	return r, ok
