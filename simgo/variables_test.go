@@ -5,6 +5,7 @@ import (
 	"os"
 	"runtime"
 	"runtime/debug"
+	"strings"
 	"testing"
 	"time"
 	"unsafe"
@@ -66,6 +67,31 @@ func TestTable(t *testing.T) {
 			w.AddNode("n2", w.rt.Main(testprogram.Table))
 			w.After(50*time.Millisecond, runtime.GC)
 		}, runFor(time.Second)).mustPass(t)
+	}
+}
+
+// TestLargeVariables shows that a switch of processes copies only the written pages of a large variable without an initial value.
+// The other pages stay write-protected, because all processes share them.
+func TestLargeVariables(t *testing.T) {
+	simulate(t, kernel.Config{Seed: 1}, func(w *world) {
+		w.AddNode("n1", w.rt.Main(testprogram.Large))
+		w.AddNode("n2", w.rt.Main(testprogram.Large))
+		w.After(50*time.Millisecond, runtime.GC)
+	}, runFor(time.Second)).mustPass(t)
+	mappings, err := os.ReadFile("/proc/self/maps")
+	if err != nil {
+		t.Fatal(err)
+	}
+	at := uintptr(unsafe.Pointer(testprogram.UnwrittenByte()))
+	for line := range strings.Lines(string(mappings)) {
+		var from, to uintptr
+		var access string
+		if _, err := fmt.Sscanf(line, "%x-%x %s", &from, &to, &access); err != nil {
+			t.Fatal(err)
+		}
+		if from <= at && at < to && strings.Contains(access, "w") && raceFlags() == nil { // the race detector needs them apart
+			t.Errorf("the processes do not share an unwritten page: %s", line)
+		}
 	}
 }
 

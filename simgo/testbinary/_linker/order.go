@@ -20,11 +20,18 @@ const (
 	onlyRead
 	addressTaken
 	besideTests // its package has test files, whose variables keep a page from being shared
+	large       // see leastLarge
 	written     // and the next two numbers, see listUses
 )
 
 // pageSize is the smallest page size of the supported systems.
 const pageSize = 4096
+
+// A large variable without an initial value is often a table that few processes fill. The linker gives it zeros as its initial value,
+// so that only its written pages are exchanged. These zeros take room in the binary, so there is an upper limit.
+const leastLarge, mostLarge = 16 * pageSize, 64 << 20
+
+var withValue = map[sym.SymKind]sym.SymKind{sym.SBSS: sym.SDATA, sym.SNOPTRBSS: sym.SNOPTRDATA}
 
 // groups has the group of each symbol, and leaders the first symbol of each group in its section.
 var (
@@ -63,6 +70,11 @@ func (ctxt *Link) groupVariables() {
 		if !hasValue && kind != sym.SBSS && kind != sym.SNOPTRBSS || ldr.SymSize(s) == 0 || !isOfProgram(ldr.SymName(s)) {
 			continue
 		}
+		if size := ldr.SymSize(s); !hasValue && leastLarge <= size && size <= mostLarge {
+			ldr.MakeSymbolUpdater(s).SetType(withValue[kind])
+			groups[s], initialized = large, append(initialized, s)
+			continue
+		}
 		if groups[s] = written; hasValue && !ctxt.holdsLock(ldr.SymGoType(s)) {
 			if groups[s] = onlyRead; tested[ldr.SymUnit(s)] {
 				groups[s] = besideTests
@@ -95,7 +107,7 @@ func (ctxt *Link) noteUses(s loader.Sym) {
 	for i := range relocs.Count() {
 		r := relocs.At(i)
 		to := r.Sym()
-		if r.Siz() == 0 || int(to) >= len(groups) || groups[to] == notOfProgram || groups[to] == written {
+		if r.Siz() == 0 || int(to) >= len(groups) || groups[to] == notOfProgram || groups[to] >= large {
 			continue
 		}
 		use := uint8(addressTaken)
