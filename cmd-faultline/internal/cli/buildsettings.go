@@ -52,6 +52,13 @@ func (o origin) settings(in *artifact.Invocation) testSettings {
 	s := testSettings{isExisting: begins(in.Args, "faultline", "test")}
 	s.env, s.leftOut = o.variables(in.Env)
 	rest := in.Args[min(2, len(in.Args)):]
+	if begins(in.Args, "faultline", "mutate") && len(rest) > 0 { // only that command builds a mutant
+		s.leftOut = append(s.leftOut, rest[0])
+		for len(rest) > 0 && rest[0] != "--" {
+			rest = rest[1:]
+		}
+		rest = rest[min(1, len(rest)):]
+	}
 	for ; len(rest) > 0 && strings.HasPrefix(rest[0], "-"); rest = rest[1:] {
 		flag := rest[0]
 		name, value, hasValue := strings.Cut(strings.TrimLeft(flag, "-"), "=")

@@ -106,6 +106,13 @@ func TestReplayKeepsArgumentsOfGoTest(t *testing.T) {
 	}
 }
 
+func TestReplayNamesTheMutantThatItLacks(t *testing.T) {
+	s := origin{}.settings(&artifact.Invocation{Args: strings.Fields("faultline mutate --mutant=0a --run ^TestKV$ . -- -race")})
+	if got := strings.Join(s.commandLine("TestKV"), " "); got != "go test -race -count=1 -run ^TestKV$ ." || !slices.Equal(s.leftOut, []string{"--mutant=0a"}) {
+		t.Errorf("it runs %q, and leaves out %q", got, s.leftOut)
+	}
+}
+
 // variable returns the last value of a variable among settings.
 func variable(settings []string, name string) string {
 	value := ""

@@ -49,7 +49,7 @@ func mutateCommand(s *session) *cobra.Command {
 	f.StringVar(&o.Run, "run", "", "`REGEXP`: judge these tests, as go test selects them")
 	f.StringSliceVar(&o.Targets, "target", nil, "`PACKAGES`: mutate these packages, which may be dependencies; by default, your own packages that the test uses")
 	f.StringVar(&o.Since, "since", "", "`REV`: mutate only the lines that have changed since the branch left this git revision")
-	f.StringVar(&o.only, "only", "", "`REGEXP`: mutate only the files and the functions that match")
+	f.StringVar(&o.only, "only", "", "`REGEXP`: judge only the mutants whose file, function, FILE:LINE or ID matches")
 	f.IntVar(&o.Sample, "sample", 0, "`N`: judge a random sample of the mutants, always the same")
 	f.Float64Var(&o.minScore, "min-score", 0, "`PERCENT`: fail if the score is lower")
 	f.StringVar(&o.mutant, "mutant", "", "`ID`: run the tests with this mutant, as go test -v does")

@@ -49,8 +49,9 @@ func (j *journal) add(m *Mutant) error {
 	return protocol.AppendLine(j.file, entry{j.key, m.ID, m.Verdict})
 }
 
-// key returns a hash of all that a verdict depends on: the code, the settings, the failures that catch nothing, and the
-// runs without a mutant. Those runs also stand for the pins and for the other files that a test reads.
+// key returns a hash of all that a verdict depends on: the code, the settings, the failures that catch nothing, the pins,
+// and the first seed of each test. That seed stands for the other files that a test reads. The later runs are left
+// out, because a slow machine may not make them all.
 func (j *judge) key(moduleDir string) (string, error) {
 	sum := sha256.New()
 	code, err := os.Open(j.binary.path)
@@ -66,8 +67,10 @@ func (j *judge) key(moduleDir string) (string, error) {
 	slices.Sort(settings)
 	parts := []any{settings, entries.Entries, j.known}
 	for _, test := range j.tests {
-		for _, run := range test.runs {
-			parts = append(parts, run.Test, run.Hash)
+		for i, run := range test.runs {
+			if i == 0 || run.IsGiven || test.runs[i-1].IsGiven || test.runs[i-1].Test != run.Test {
+				parts = append(parts, run.Test, run.Hash)
+			}
 		}
 	}
 	_ = json.NewEncoder(sum).Encode(parts) // it has only plain values

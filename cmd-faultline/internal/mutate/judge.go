@@ -47,16 +47,17 @@ func (j *judge) visits(n int) bool {
 type trial struct {
 	*judge
 	Verdict
-	mutant    *Mutant
+	suspect   *suspect
 	excused   []findings.Signature // the known failures, and those that this mutant has uncovered
 	hasEffect bool
 }
 
 // try runs the tests with a mutant, up to the first that catches it.
-func (j *judge) try(ctx context.Context, m *Mutant) (Verdict, error) {
-	t := &trial{judge: j, Verdict: j.glance(m), mutant: m, excused: slices.Clone(j.known)}
+func (j *judge) try(ctx context.Context, s *suspect) (Verdict, error) {
+	t := &trial{judge: j, Verdict: j.glance(s.Mutant), suspect: s, excused: slices.Clone(j.known)}
+	t.CPU = s.cpu
 	for _, test := range j.tests {
-		if test.runsWith(m.number) == 0 {
+		if test.runsWith(s.number) == 0 {
 			continue
 		}
 		if err := t.runTest(ctx, test); err != nil || t.Result != "" {
@@ -71,26 +72,21 @@ func (j *judge) try(ctx context.Context, m *Mutant) (Verdict, error) {
 
 // runTest sets the result if a test catches the mutant.
 func (t *trial) runTest(ctx context.Context, test *reference) error {
-	p := test.process(t.mutant.number)
+	p := test.process(t.suspect.Mutant)
 	for {
-		p.HasEffect = t.hasEffect
 		o, err := t.run(ctx, p)
 		if err != nil {
 			return err
 		}
-		t.hasEffect = t.hasEffect || o.hasEffect
-		// The test may fail by code of its own, after its runs. It may have counted on those that were skipped.
-		failsAsWhole := o.hasFailed && !test.hasFailed && len(o.failures) == 0
+		t.hasEffect = t.hasEffect || t.suspect.hasEffectIn(o)
 		switch {
-		case o.isCutShort() && o.isComparing:
-			t.hasEffect = true
 		case o.isCutShort():
 			if err := t.convict(ctx, test, o); err != nil || t.Result != "" {
 				return err
 			}
-		case failsAsWhole && p.MaySkip:
+		case test.failsAsWhole(o) && p.MaySkip: // it may have counted on the runs that were skipped
 			p.MaySkip = false
-		case failsAsWhole:
+		case test.failsAsWhole(o):
 			t.Result, t.Test, t.Failure = Caught, test.name, "the test fails after its runs: "+lastLine(o.output)
 			return nil
 		default:
@@ -99,12 +95,22 @@ func (t *trial) runTest(ctx context.Context, test *reference) error {
 	}
 }
 
+// failsAsWhole reports whether the test has failed by code of its own, after its runs.
+func (r *reference) failsAsWhole(o *outcome) bool {
+	return o.hasFailed && !r.hasFailed && len(o.failures) == 0
+}
+
+// isNew returns a function that reports whether a failure is none of some others.
+func (j *judge) isNew(known []findings.Signature) func(protocol.RunFailure) bool {
+	return func(f protocol.RunFailure) bool {
+		now := signatureOf(j.pkg, f)
+		return !slices.ContainsFunc(known, func(old findings.Signature) bool { return old.Recurs(now) })
+	}
+}
+
 // run runs a process up to its first failure that is not excused.
 func (t *trial) run(ctx context.Context, p process) (*outcome, error) {
-	p.endsAt = func(f protocol.RunFailure) bool {
-		now := signatureOf(t.pkg, f)
-		return !slices.ContainsFunc(t.excused, func(known findings.Signature) bool { return known.Recurs(now) })
-	}
+	p.endsAt = t.isNew(t.excused)
 	o, err := t.binary.run(ctx, p)
 	if err == nil {
 		t.CPU += o.cpu
@@ -120,7 +126,7 @@ func (t *trial) convict(ctx context.Context, test *reference, o *outcome) error 
 	}
 	result := CaughtAtOnce
 	if !o.isFaultless() {
-		p := test.replay(t.mutant.number, run.Test, fmt.Sprintf("FAULTLINE_SEED=%#x", run.Seed))
+		p := test.replay(run.Test, fmt.Sprintf("FAULTLINE_SEED=%#x", run.Seed), t.suspect.Mutant)
 		p.WithoutFaults = true
 		faultless, err := t.run(ctx, p)
 		if err != nil {
@@ -146,11 +152,11 @@ func (t *trial) isBugOfOriginal(ctx context.Context, test *reference, f protocol
 	if f.Schedule == nil {
 		return false, nil
 	}
-	file := filepath.Join(t.out, fmt.Sprintf("%s-%d.schedule.json", t.mutant.ID, len(t.Bugs)+1))
+	file := filepath.Join(t.out, fmt.Sprintf("%s-%d.schedule.json", t.suspect.ID, len(t.Bugs)+1))
 	if err := os.WriteFile(file, f.Schedule, 0o644); err != nil {
 		return false, err
 	}
-	o, err := t.run(ctx, test.replay(0, f.Test, "FAULTLINE_SCHEDULE="+file))
+	o, err := t.run(ctx, test.replay(f.Test, "FAULTLINE_SCHEDULE="+file))
 	signature := signatureOf(t.pkg, f)
 	if err != nil || o.failure == nil || !signature.Recurs(signatureOf(t.pkg, *o.failure)) {
 		return false, cmp.Or(err, os.Remove(file))
@@ -161,8 +167,8 @@ func (t *trial) isBugOfOriginal(ctx context.Context, test *reference, f protocol
 }
 
 // replay returns how to make one run of a test or a subtest. choice is the setting that names the run.
-func (r *reference) replay(n int, test, choice string) process {
-	p := r.process(n)
+func (r *reference) replay(test, choice string, mutants ...*Mutant) process {
+	p := r.process(mutants...)
 	p.Mutation, p.pattern = protocol.Mutation{Limit: p.Limit}, testpattern.Exact(test)
 	p.env = slices.Concat(p.env, withoutSeeds(), []string{choice})
 	return p

@@ -4,8 +4,10 @@
 //  1. Find. load.go checks the types of the packages, and operators.go picks their mutants.
 //  2. Build. rewrite.go puts each mutant behind a switch, and build.go makes one binary that has them all.
 //  3. Record. reference.go runs each test with all switches off, and learns which runs reach which switch.
-//  4. Judge. judge.go runs the test once more for each mutant that is reached. The runner skips the runs that would not change.
-//  5. Report. summary.go, page.go and json.go write the verdicts.
+//  4. Compare. compare.go repeats single runs in the processes of repeater.go, and finds the mutants that have an effect.
+//  5. Judge. judge.go runs the test with each of those mutants, and group.go with all others at once. The runner skips
+//     the runs that would not change.
+//  6. Report. summary.go, page.go and json.go write the verdicts.
 //
 // The package knows a test only as a process, see protocol.Mutation.
 package mutate
@@ -19,6 +21,7 @@ import (
 	"io/fs"
 	"os"
 	"os/exec"
+	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -28,6 +31,7 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/findings"
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
@@ -41,7 +45,7 @@ type Options struct {
 
 	// These fields select the mutants to judge. Each may be zero.
 	Since  string         // a git revision
-	Only   *regexp.Regexp // matches a file or a function
+	Only   *regexp.Regexp // matches a file or a function, or all of an ID or of a position
 	Sample int
 
 	Parallel int       // how many processes run at once; at least 1
@@ -157,8 +161,17 @@ func Test(ctx context.Context, o Options, id string, out io.Writer) error {
 	o.say("%s: %s", human.Visible(all[i].Position()), human.Visible(all[i].Description()))
 	cmd := exec.CommandContext(ctx, b.path, "-test.run="+o.Run, "-test.v")
 	cmd.Dir, cmd.Stdout, cmd.Stderr = b.dir, out, out
-	cmd.Env = append(cmd.Environ(), switchSetting(all[i].number))
+	cmd.Env = append(cmd.Environ(), switchSetting(all[i]), protocol.MutantEnvironment(p.flagsFor(all[i], &o)))
 	return testbinary.Run(cmd)
+}
+
+// flagsFor returns the flags that select a mutant in any directory of the module.
+func (p *project) flagsFor(m *Mutant, o *Options) []string {
+	flags := []string{"--mutant=" + m.ID}
+	if len(o.Targets) > 0 {
+		flags = append(flags, "--target="+m.File.pkg.ImportPath)
+	}
+	return flags
 }
 
 func (p *project) mutants() (all []*Mutant) {
@@ -181,9 +194,9 @@ func (p *project) choose(ctx context.Context, o *Options) (chosen []*Mutant, err
 		chosen = append(chosen, mutants...)
 	}
 	if o.Only != nil {
-		chosen = slices.DeleteFunc(chosen, func(m *Mutant) bool { return !o.Only.MatchString(m.File.Name) && !o.Only.MatchString(m.Function.Name) })
+		chosen = matching(chosen, o.Only)
 		if len(chosen) == 0 && o.Since == "" {
-			return nil, fmt.Errorf("--only %s matches no file and no function that has a mutant", o.Only)
+			return nil, fmt.Errorf("--only %s matches no mutant; give a file, a function, FILE:LINE or an ID", o.Only)
 		}
 	}
 	if o.Sample > 0 && o.Sample < len(chosen) {
@@ -194,6 +207,17 @@ func (p *project) choose(ctx context.Context, o *Options) (chosen []*Mutant, err
 		return nil, errors.New("the packages have nothing to mutate outside of their test files; name other packages with --target")
 	}
 	return chosen, nil
+}
+
+// matching returns the mutants whose file or function has a match. An ID, and a position such as raft.go:17, must match as a whole.
+func matching(mutants []*Mutant, only *regexp.Regexp) []*Mutant {
+	only = regexp.MustCompile(only.String()) // Longest would change the caller's
+	only.Longest()
+	isWhole := func(text string) bool { return only.FindString(text) == text }
+	return slices.DeleteFunc(mutants, func(m *Mutant) bool {
+		names := []string{m.ID, m.Position(), path.Base(m.Position())}
+		return !only.MatchString(m.File.Name) && !only.MatchString(m.Function.Name) && !slices.ContainsFunc(names, isWhole)
+	})
 }
 
 // shuffled returns mutants in an order that is random, but always the same. Each beginning of it is a fair sample.

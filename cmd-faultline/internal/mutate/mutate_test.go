@@ -3,6 +3,7 @@ package mutate
 import (
 	"bytes"
 	"errors"
+	"go/token"
 	"io"
 	"os"
 	"os/exec"
@@ -101,6 +102,10 @@ func TestResults(t *testing.T) {
 		if !hasFailed || !strings.Contains(out.String(), "1 run, 1 failed") || !strings.Contains(out.String(), "a confirmed write is lost") {
 			t.Errorf("the replay does not fail with %s:\n%s", m.Failure, &out)
 		}
+		want := "FAULTLINE_SEED=" + m.Run + " faultline mutate --mutant=" + m.ID + " --run '^TestFull$' ."
+		if !strings.Contains(out.String(), want) || strings.Contains(out.String(), "go test -count") || strings.Contains(out.String(), "--accept") {
+			t.Errorf("the replay lacks the command %s, or has one without the mutant:\n%s", want, &out)
+		}
 	})
 }
 
@@ -110,6 +115,34 @@ func TestWeakerTestsHaveLowerScores(t *testing.T) {
 	for _, test := range []string{"TestWithoutPromise", "TestWithoutFault", "TestWithoutCounter"} {
 		if weak := judged(t, options(t, "store", test, only)); weak.Score() >= full.Score() {
 			t.Errorf("%s, but %s", full.Headline(), weak.Headline())
+		}
+	}
+}
+
+// Both mutants leave each trace as it is, so they share a search. Only one of them fails it.
+func TestGroupThatFailsIsSplit(t *testing.T) {
+	r := judged(t, options(t, "store", "TestCountsRequests", `server\.measure`))
+	expect(t, r, map[string]Result{"s.served++": Caught, "s.awaitDisk()": NoEffect})
+}
+
+func TestOnlySelectsLinesAndIDs(t *testing.T) {
+	mutant := func(id string, line int) *Mutant {
+		return &Mutant{ID: id, File: &File{Name: "a/raft.go"}, Start: token.Position{Line: line}, Function: &Function{Name: "Raft.vote"}}
+	}
+	for only, want := range map[string]string{
+		`raft.go`:                "add1 bad2 cab3",
+		`vote`:                   "add1 bad2 cab3",
+		`raft.go:17`:             "add1",
+		`raft.go:17|raft.go:176`: "add1 bad2",
+		`a/raft.go:176|cab3`:     "bad2 cab3",
+		`add|17`:                 "",
+	} {
+		var got []string
+		for _, m := range matching([]*Mutant{mutant("add1", 17), mutant("bad2", 176), mutant("cab3", 9)}, regexp.MustCompile(only)) {
+			got = append(got, m.ID)
+		}
+		if strings.Join(got, " ") != want {
+			t.Errorf("--only %s selects %v, want %s", only, got, want)
 		}
 	}
 }

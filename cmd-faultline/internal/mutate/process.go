@@ -5,9 +5,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -26,15 +28,18 @@ type binary struct {
 // process says how to run one test function in a process of its own.
 type process struct {
 	protocol.Mutation
-	pattern  string   // for -test.run
-	switchOn int      // 0 for none
-	env      []string // overrides the user's
+	pattern string // for -test.run
+	mutants []*Mutant
+	env     []string // overrides the user's
 	// patience limits the time outside of runs, such as in package initializers. 0 sets no limit.
 	patience time.Duration
 	// endsAt reports whether a failure ends the process. If it is nil, none does.
 	endsAt func(protocol.RunFailure) bool
 	// begins is called before each run. It may be nil.
 	begins func(protocol.RunName)
+	// The process reads requests to repeat runs from input, and repeated gets its answers.
+	input    io.Reader
+	repeated func(protocol.Observation)
 }
 
 // outcome is what such a process has done.
@@ -42,22 +47,32 @@ type outcome struct {
 	latest    protocol.RunName // the run that has begun last
 	failures  []protocol.RunFailure
 	summaries []protocol.RunsSummary
-	hasEffect bool
 
 	// At most one of these three fields is set. It says why the process has ended early.
 	failure    *protocol.RunFailure
 	excess     *protocol.Excess
 	hasCrashed bool
 
-	isRunning   bool // a test has begun its runs, and has not ended them
-	isComparing bool // see [protocol.Comparing]
-	hasFailed   bool // the process has exited with an error
-	output      []string
-	cpu, real   time.Duration
+	isRunning bool // a test has begun its runs, and has not ended them
+	hasFailed bool // the process has exited with an error
+	output    []string
+	cpu, real time.Duration
 }
 
 // isCutShort reports whether the process has not come to its end.
 func (o *outcome) isCutShort() bool { return o.failure != nil || o.excess != nil || o.hasCrashed }
+
+// differs reports whether a run has had another behavior than its record. mayBeOrder says that the order of goroutines
+// could explain that.
+func (o *outcome) differs() (differs, mayBeOrder bool) {
+	mayBeOrder = true
+	for _, s := range o.summaries {
+		if s.Differs {
+			differs, mayBeOrder = true, mayBeOrder && s.HasPrograms
+		}
+	}
+	return differs, differs && mayBeOrder
+}
 
 // settings keep a process to its own runs, on one processor. It goes on after a known failure.
 var settings = []string{
@@ -86,8 +101,8 @@ func (b *binary) run(ctx context.Context, p process) (*outcome, error) {
 	defer l.stopWaiting()
 	out := &testoutput.Reader{Marked: true, Take: l.take}
 	cmd := exec.CommandContext(running, b.path, "-test.run="+p.pattern, "-test.v=test2json", "-test.parallel=1", "-test.paniconexit0")
-	cmd.Dir, cmd.Stdout, cmd.Stderr, cmd.WaitDelay = b.dir, out, out, time.Second
-	cmd.Env = slices.Concat(cmd.Environ(), settings, p.env, []string{"TMPDIR=" + temp, p.Environment(), switchSetting(p.switchOn)})
+	cmd.Dir, cmd.Stdin, cmd.Stdout, cmd.Stderr, cmd.WaitDelay = b.dir, p.input, out, out, time.Second
+	cmd.Env = slices.Concat(cmd.Environ(), settings, p.env, []string{"TMPDIR=" + temp, p.Environment(), switchSetting(p.mutants...)})
 	began := time.Now()
 	err = testbinary.Run(cmd)
 	out.Flush()
@@ -109,7 +124,13 @@ func (b *binary) run(ctx context.Context, p process) (*outcome, error) {
 	return o, nil
 }
 
-func switchSetting(n int) string { return fmt.Sprintf("%s=%d", protocol.SwitchVariable, n) }
+func switchSetting(mutants ...*Mutant) string {
+	var numbers []string
+	for _, m := range mutants {
+		numbers = append(numbers, strconv.Itoa(m.number))
+	}
+	return protocol.SwitchVariable + "=" + strings.Join(numbers, " ")
+}
 
 // wasSignaled reports whether somebody has asked a process to end. An interrupt reaches the test before it cancels our context.
 func wasSignaled(state *os.ProcessState) bool {
@@ -169,13 +190,11 @@ func (l *listener) takeMessage(m protocol.Message) {
 		}
 	case protocol.Overrun:
 		l.excess = new(decode[protocol.Excess](m))
-	case protocol.Comparing:
-		l.isComparing = true
-	case protocol.Effect:
-		l.hasEffect = true
+	case protocol.Repeated:
+		l.repeated(decode[protocol.Observation](m))
 	case protocol.RunsEnded:
 		l.awaitRuns()
-		l.summaries, l.isRunning, l.isComparing = append(l.summaries, decode[protocol.RunsSummary](m)), false, false
+		l.summaries, l.isRunning = append(l.summaries, decode[protocol.RunsSummary](m)), false
 	}
 	if l.isCutShort() {
 		l.kill(nil)

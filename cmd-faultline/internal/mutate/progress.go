@@ -2,6 +2,7 @@ package mutate
 
 import (
 	"context"
+	"fmt"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -10,61 +11,61 @@ import (
 	"github.com/hmdsefi/faultline/internal/protocol"
 )
 
-const progressInterval = 10 * time.Second
+const progressInterval = 20 * time.Second
 
-// tryAll gives each mutant of a report its verdict, and shows the progress.
-func (j *judge) tryAll(ctx context.Context, r *Report, journal *journal) error {
-	var open []*Mutant
-	kept := 0
-	for _, m := range shuffled(r.Mutants) {
-		if v, ok := journal.verdicts[m.ID]; ok {
-			m.Verdict = v
-			kept++
-		} else if m.Verdict = j.glance(m); m.Result == "" {
-			open = append(open, m)
-		}
-	}
-	o := &r.options
-	if kept > 0 {
-		o.say("keeping the verdicts on %s from the last run", human.Plural(kept, "mutant"))
-	}
-	o.say("trying %d of %s, in %s", len(open), human.Plural(len(r.Mutants), "mutant"), human.Plural(o.Parallel, "process"))
+// progress shows how far a stage of the work has come.
+type progress struct {
+	mu          sync.Mutex
+	done, total int
+	began       time.Time
+}
 
-	var mu sync.Mutex
-	began, shown, done := time.Now(), time.Now(), 0
-	return inParallel(ctx, o.Parallel, open, func(ctx context.Context, _ int, m *Mutant) error {
-		v, err := j.try(ctx, m)
-		if err != nil {
-			return err
+// show says now and then what describe returns, with the time that is left, until stop is called.
+func (p *progress) show(o *Options, describe func() string) (stop func()) {
+	p.began = time.Now()
+	return every(progressInterval, func() {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		text := describe()
+		if p.done > 0 && p.done < p.total {
+			left := time.Since(p.began) / time.Duration(p.done) * time.Duration(p.total-p.done)
+			text += fmt.Sprintf("; about %v left", left.Round(time.Second))
 		}
-		mu.Lock()
-		defer mu.Unlock()
-		m.Verdict = v
-		if done++; time.Since(shown) >= progressInterval && done < len(open) {
-			shown = time.Now()
-			left := time.Since(began) / time.Duration(done) * time.Duration(len(open)-done)
-			o.say("%d of %d tried: %d caught, %d unnoticed; about %v left", done, len(open), r.Count(Caught), r.Count(Unnoticed), left.Round(time.Second))
-		}
-		return journal.add(m)
+		o.say("%s", text)
 	})
+}
+
+// step counts a finished piece of work.
+func (p *progress) step() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.done++
 }
 
 // showRuns says now and then how far a test has come without a mutant, until stop is called. One run can take long.
 func (o *Options) showRuns(test string) (begins func(protocol.RunName), stop func()) {
 	var runs atomic.Int64
+	stop = every(progressInterval, func() {
+		o.say("still running %s without a mutant: %s so far", test, human.Plural(int(runs.Load()), "run"))
+	})
+	return func(protocol.RunName) { runs.Add(1) }, stop
+}
+
+// every calls do in another goroutine, until stop is called.
+func every(interval time.Duration, do func()) (stop func()) {
 	ended := make(chan struct{})
-	var showing sync.WaitGroup
-	showing.Go(func() {
-		for tick := time.Tick(3 * progressInterval); ; {
+	var calling sync.WaitGroup
+	calling.Go(func() {
+		for tick := time.Tick(interval); ; {
 			select {
 			case <-ended:
 				return
 			case <-tick:
-				o.say("still running %s without a mutant: %s so far", test, human.Plural(int(runs.Load()), "run"))
+				do()
 			}
 		}
 	})
-	return func(protocol.RunName) { runs.Add(1) }, func() { close(ended); showing.Wait() }
+	return func() { close(ended); calling.Wait() }
 }
 
 // inParallel calls do for each item, in that many goroutines. The first error cancels the other calls.

@@ -119,14 +119,14 @@ const (
 	leastPatience = 30 * time.Second
 )
 
-// process returns how to run the test with a switch on.
-func (r *reference) process(n int) process {
+// process returns how to run the test with some mutants.
+func (r *reference) process(mutants ...*Mutant) process {
 	p := process{
 		CompareTo: r.file,
-		MaySkip:   !r.mattersToAll(n),
+		MaySkip:   !slices.ContainsFunc(mutants, func(m *Mutant) bool { return r.mattersToAll(m.number) }),
 		Limit:     protocol.Usage{Time: leastTime, Memory: leastMemory},
 		pattern:   r.pattern,
-		switchOn:  n,
+		mutants:   mutants,
 		env:       []string{"FAULTLINE_CHECK_DETERMINISM=0"}, // the reference has checked that
 		patience:  leastPatience + overrunFactor*r.real,
 	}

@@ -117,6 +117,14 @@ func (r *Report) command(m *Mutant) string {
 	if m.Run != "" {
 		words = append(words, "FAULTLINE_SEED="+human.ShellQuote(m.Run))
 	}
+	for _, name := range []string{"FAULTLINE_BUDGET", "FAULTLINE_SEEDS", "FAULTLINE_BASE_SEED"} { // they choose the runs
+		if value := os.Getenv(name); value != "" && m.Run == "" {
+			words = append(words, name+"="+human.ShellQuote(value))
+		}
+	}
+	if value := os.Getenv("FAULTLINE_MAX_DELAY"); value != "" { // it changes what a seed means
+		words = append(words, "FAULTLINE_MAX_DELAY="+human.ShellQuote(value))
+	}
 	words = append(words, "faultline", "mutate", "--mutant", m.ID)
 	if m.Test != "" {
 		words = append(words, "--run", human.ShellQuote(testpattern.Exact(m.Test)))

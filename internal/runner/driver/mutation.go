@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hmdsefi/faultline/internal/cputime"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/accept"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
@@ -27,32 +28,19 @@ type mutation struct {
 	sweep *Sweep
 	out   *os.File // the code under test may replace os.Stdout
 
-	records []*record          // in the order of their runs
-	byKey   map[string]*record // by their keys
-	current *record            // of the latest run, while the sweep is recorded
-	differs *record            // the first whose run has had another behavior with the mutant
+	records []*record          // in the order of their runs, while the sweep is recorded
+	current *record            // of the latest run, likewise
+	byKey   map[string]*record // by their keys, while the sweep is compared
 	summary protocol.RunsSummary
 }
 
-// record is a run without a mutant.
+// record is a run without a mutant. Its exported fields are the details of that run.
 type record struct {
-	hash  string
-	reach protocol.Reach
+	run protocol.RecordedRun
 
-	Key      string // see [keyOf]
-	Request  request
-	Verdict  json.RawMessage `json:",omitempty"` // nil unless it can stand for the run
-	Behavior uint64          // see [mutant.Behavior]
-
-	// The order of goroutines depends on each lock and atomic operation, even in a logger. So programs can behave otherwise
-	// with a mutant that has no effect of its own. The default order has no such noise.
-	InOrder *orderedRun // nil without programs
-}
-
-// orderedRun is a run whose goroutines have the default order.
-type orderedRun struct {
-	Reach    protocol.Reach
-	Behavior uint64
+	Key     string // see [keyOf]
+	Request request
+	Verdict json.RawMessage `json:",omitempty"` // nil unless it can stand for the run
 }
 
 // keyOf identifies a run in any sweep of the test.
@@ -87,11 +75,11 @@ func (m *mutation) readRecords() error {
 		if line.Test != m.sweep.Test.Name {
 			continue
 		}
-		r := &record{hash: line.Hash, reach: line.Reach}
+		r := &record{run: line}
 		if err := json.Unmarshal(line.Details, r); err != nil {
 			return err
 		}
-		m.records, m.byKey[r.Key] = append(m.records, r), r
+		m.byKey[r.Key] = r
 	}
 	return err
 }
@@ -129,7 +117,7 @@ func (m *mutation) verdictOn(r *search.Run) (v *verdict) {
 		return nil
 	}
 	was := m.byKey[keyOf(r, job{})]
-	if was == nil || mutant.MattersIn(was.reach) || json.Unmarshal(was.Verdict, &v) != nil {
+	if was == nil || mutant.MattersIn(was.run.Reach) || json.Unmarshal(was.Verdict, &v) != nil {
 		return nil
 	}
 	return v
@@ -156,21 +144,24 @@ func (m *mutation) note(r *search.Run, a *attempt, cpu time.Duration, isPortable
 	case r.Kind == search.Enumerated:
 		m.summary.Enumerates = true
 	case m.RecordTo != "":
-		m.current = &record{hash: hashOf(a.run), Key: key, Request: requestOf(r), Behavior: mutant.Behavior(a.run)}
+		recorded := protocol.RecordedRun{Test: m.sweep.Test.Name, Observation: observationOf(a.run), IsGiven: r.Kind == search.Given}
+		m.current = &record{run: recorded, Key: key, Request: requestOf(r)}
 		m.records = append(m.records, m.current)
-		if a.run.System != nil && a.run.System.HasPrograms && r.Kind != search.Given {
-			m.current.InOrder = new(orderedRun) // the sweep's watchdog must not see that run, so it comes last
-		}
 		if isPortable && a.passed() {
 			v := verdictAfter(a.run, a.outcome)
 			v.CPU = cpu                            // the watchdog ends a search where it would without skipping
 			m.current.Verdict, _ = json.Marshal(v) // workers send it so
 		}
-	case m.differs == nil && !m.HasEffect:
-		if was := m.byKey[key]; was != nil && was.hash != hashOf(a.run) && was.Behavior != mutant.Behavior(a.run) {
-			m.differs = was
+	case !m.summary.Differs:
+		if was := m.byKey[key]; was != nil && was.run.Hash != hashOf(a.run) && was.run.Behavior != mutant.Behavior(a.run) {
+			m.summary.Differs, m.summary.HasPrograms = true, a.run.System != nil && a.run.System.HasPrograms
 		}
 	}
+}
+
+// observationOf lacks the reach of a run.
+func observationOf(x *run.Result) protocol.Observation {
+	return protocol.Observation{Hash: hashOf(x), Behavior: mutant.Behavior(x), Events: x.End.Events}
 }
 
 func hashOf(x *run.Result) string { return hex.EncodeToString(x.End.Hash[:]) }
@@ -178,7 +169,7 @@ func hashOf(x *run.Result) string { return hex.EncodeToString(x.End.Hash[:]) }
 // endRecord completes the record of the latest run. The replays that have followed that run count as a part of it.
 func (m *mutation) endRecord() {
 	if m.current != nil {
-		m.current.reach, m.current = mutant.TakeReach(), nil
+		m.current.run.Reach, m.current = mutant.TakeReach(), nil
 	}
 }
 
@@ -223,60 +214,58 @@ func (m *mutation) end() {
 	}
 	m.sweep.T.Helper()
 	m.endRecord()
-	if m.RecordTo != "" {
-		m.writeRecords()
-	} else if m.hasEffect() {
-		protocol.Send(m.out, protocol.Effect, "")
+	for _, r := range m.records {
+		r.run.Details, _ = json.Marshal(r) // it has only plain values and valid JSON
+		if err := protocol.AppendLine(m.RecordTo, r.run); err != nil {
+			m.sweep.T.Fatalf("faultline: the runs without a mutant cannot be written: %v", err)
+		}
 	}
 	m.summary.Shared, m.summary.SharesRuns = mutant.Share(), m.sweep.policy.References != nil
 	m.send(protocol.RunsEnded, m.summary)
 }
 
-func (m *mutation) writeRecords() {
-	t := m.sweep.T
-	t.Helper()
-	for _, r := range m.records {
-		if r.InOrder != nil && m.sweep.CanRepeat() {
-			r.InOrder.Behavior = m.behaviorInOrder(r)
-			r.InOrder.Reach = mutant.TakeReach()
-		}
-		line := protocol.RecordedRun{Test: m.sweep.Test.Name, Hash: r.hash, Reach: r.reach}
-		line.Details, _ = json.Marshal(r) // it has only plain values and valid JSON
-		if err := protocol.AppendLine(m.RecordTo, line); err != nil {
-			t.Fatalf("faultline: the runs without a mutant cannot be written: %v", err)
-		}
+// repeatRuns answers the requests of faultline mutate, if it has started this process for that. It reports whether it has.
+// These runs only look for an effect, so their failures catch nothing.
+func (m *mutation) repeatRuns() bool {
+	if m == nil || m.Repeats == "" {
+		return false
 	}
-}
-
-// hasEffect reports whether the mutant has changed the behavior of a run, and not only by the order of goroutines. If no
-// run in the default order gets to the mutant, nothing excuses the change.
-func (m *mutation) hasEffect() bool {
-	if m.differs == nil || m.differs.InOrder == nil || !m.sweep.CanRepeat() {
-		return m.differs != nil
+	if m.Repeats != m.sweep.Test.Name { // the process is on its way to another test
+		return true
 	}
-	m.send(protocol.Comparing, nil)
-	isExcused := false
-	for _, r := range m.records {
-		if r.InOrder == nil || m.MaySkip && !mutant.MattersIn(r.InOrder.Reach) {
-			continue
-		}
-		if m.behaviorInOrder(r) != r.InOrder.Behavior {
+	m.sweep.T.Helper()
+	m.send(protocol.RunBegins, protocol.RunName{Test: m.Repeats})
+	var charged time.Duration
+	for requests := json.NewDecoder(os.Stdin); ; {
+		var q protocol.Repeat
+		if requests.Decode(&q) != nil {
 			return true
 		}
-		isExcused = true
+		seen := m.repeat(q)
+		if !m.sweep.CanRepeat() { // the missing answer blames this request, and not the next
+			return true
+		}
+		seen.CPU = cputime.Used() - charged
+		charged += seen.CPU
+		m.send(protocol.Repeated, seen)
 	}
-	return !isExcused
 }
 
-// behaviorInOrder makes a recorded run with the default order of goroutines.
-func (m *mutation) behaviorInOrder(r *record) uint64 {
+func (m *mutation) repeat(q protocol.Repeat) protocol.Observation {
 	s := m.sweep
 	s.T.Helper()
+	var r record
+	if err := json.Unmarshal(q.Details, &r); err != nil {
+		s.T.Fatal(err)
+	}
 	asked, err := s.runOf(r.Request)
 	if err != nil {
 		s.T.Fatal(err)
 	}
 	c := keepingRecords(s.recipe(s.runner.resolve(s.T, job{run: asked.Name, experiment: asked.Experiment})))
-	c.InOrder, c.Silent = true, true
-	return mutant.Behavior(s.runner.execute(s.T, c))
+	c.InOrder, c.Silent, c.Limit = q.InOrder, true, q.MostEvents
+	mutant.SwitchForRun(q.On)
+	seen := observationOf(s.runner.execute(s.T, c))
+	seen.Reach = mutant.TakeReach()
+	return seen
 }

@@ -141,7 +141,9 @@ func (s *Sweep) Run() (unavailable *run.SkipError) {
 		return nil
 	}
 	s.unmet = s.aimedPattern()
-	s.observeMutation()
+	if s.observeMutation(); s.mutation.repeatRuns() {
+		return nil
+	}
 	l := s.newLoop()
 	if !s.failsAgain() {
 		l.runAll()

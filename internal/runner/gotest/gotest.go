@@ -12,6 +12,7 @@ import (
 	"sync"
 
 	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/testpattern"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
@@ -25,6 +26,7 @@ type Test struct {
 	Args    []string // the test's own flags and arguments
 	Work    string   // GOWORK, if it is set: another workspace than that of Dir, or off
 	Arch    string   // FAULTLINE_ARCH, if it is set
+	Mutant  []string // see [protocol.MutantFlags]
 
 	Via *Invocation // how faultline test runs it; nil under go test
 }
@@ -45,6 +47,7 @@ func Find(test string) Test {
 		Package: "unknown",
 		Dir:     startDir,
 		Work:    os.Getenv("GOWORK"),
+		Mutant:  protocol.MutantFlags(),
 		Flags:   append(moduleFlags(os.Getenv("GOFLAGS")), commandFlags()...),
 	}
 	p.Arch = strings.TrimSpace(os.Getenv(testbinary.ArchVariable))
@@ -141,6 +144,12 @@ func (p Test) Recorded() *artifact.Invocation {
 	}
 	if p.Via != nil {
 		in.Args = slices.Concat(p.Via.Words, []string{"."}, p.Via.Args)
+	}
+	if len(p.Mutant) > 0 {
+		in.Args = slices.Concat([]string{"faultline", "mutate"}, p.Mutant, []string{"--run", p.Pattern(), "."})
+		if len(p.Flags) > 0 {
+			in.Args = slices.Concat(in.Args, []string{"--"}, p.Flags)
+		}
 	}
 	if p.Work != "" {
 		in.Env = append(in.Env, "GOWORK="+p.Work)

@@ -7,6 +7,7 @@ package mutant
 import (
 	"os"
 	"strconv"
+	"strings"
 	"sync/atomic"
 
 	"github.com/hmdsefi/faultline/internal/protocol"
@@ -20,10 +21,11 @@ const (
 
 // switches has no initializer, because the initializers of the code under test can run before those of this package.
 // Only one goroutine of a simulation runs at a time. A lock would be an interleaving point, and would change the run.
-var switches struct { //faultline:allow package-var all nodes share it, and only the switch that is on changes a run
+var switches struct { //faultline:allow package-var all nodes share it, and only a switch that is on changes a run
 	isLoaded  bool
-	on        int // 0 for none
-	highest   int // of those that have had a mark
+	on        protocol.Switches
+	isForRun  bool // they are on for one run, and not for what it builds on
+	highest   int  // of those that have had a mark
 	marks     [protocol.MostSwitches]uint8
 	shared    protocol.Reach
 	preparing atomic.Bool
@@ -32,7 +34,12 @@ var switches struct { //faultline:allow package-var all nodes share it, and only
 func init() { load() } // a node would see its own environment
 
 func load() {
-	switches.on, _ = strconv.Atoi(os.Getenv(protocol.SwitchVariable))
+	switches.on = nil
+	for word := range strings.FieldsSeq(os.Getenv(protocol.SwitchVariable)) {
+		if n, err := strconv.Atoi(word); err == nil && n > 0 && n < protocol.MostSwitches {
+			switches.on.Add(n)
+		}
+	}
 	switches.isLoaded = true
 }
 
@@ -50,11 +57,15 @@ func At(n int, matters bool) bool {
 		return false
 	}
 	switches.marks[n] = visited | mattered
-	return n == switches.on
+	return switches.on.Has(n)
 }
 
-// MattersIn reports whether the switch that is on has mattered in some code.
-func MattersIn(r protocol.Reach) bool { return r.Mattered.Has(switches.on) }
+// SwitchForRun turns on just these switches. The runs on whose results other runs build keep all switches off, so
+// the process can go on with other switches.
+func SwitchForRun(on protocol.Switches) { switches.on, switches.isForRun = on, true }
+
+// MattersIn reports whether a switch that is on has mattered in some code.
+func MattersIn(r protocol.Reach) bool { return r.Mattered.Overlaps(switches.on) }
 
 // TakeReach returns the switches that were reached since the last call.
 func TakeReach() (r protocol.Reach) {
@@ -71,9 +82,13 @@ func Share() protocol.Reach {
 
 // Prepare marks the beginning of a run without faults on whose results the other runs build. Call done at its end.
 func Prepare() (done func()) {
-	was := switches.preparing.Swap(true)
+	was, on := switches.preparing.Swap(true), switches.on
+	if switches.isForRun {
+		switches.on = nil
+	}
 	return func() {
 		switches.preparing.Store(was)
+		switches.on = on
 		Share()
 	}
 }

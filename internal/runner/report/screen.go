@@ -57,7 +57,7 @@ func (rep *Reporter) adviceOnAccepting(s *Summary) (lines []string) {
 	for _, c := range s.Failures {
 		staysRed = append(staysRed, !failure.IsRepeatable(&kernel.Failure{Kind: c.Key.Kind, Check: c.Key.Check}))
 	}
-	if slices.Contains(staysRed, false) {
+	if slices.Contains(staysRed, false) && len(rep.Test.Mutant) == 0 { // a mutant needs no fix
 		lines = append(lines, "if a fix must wait: "+rep.acceptCommand())
 		if len(staysRed) > 1 && s.Recheck != "" {
 			lines = append(lines, "  add --finding=N to accept only one finding")

@@ -15,6 +15,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/cputime"
 	"github.com/hmdsefi/faultline/internal/previous"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/mutant"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/world"
 	"github.com/hmdsefi/faultline/internal/runner/world/draws"
@@ -113,6 +114,7 @@ func (r *runner) start() time.Duration {
 	if r.hasLearned {
 		return 0
 	}
+	defer mutant.Prepare()()
 	used := cputime.Used()
 	if err := r.obtainModel(); err != nil {
 		r.references.Broken = &run.Result{SetupErr: err}

@@ -18,6 +18,7 @@ type variant struct {
 	noCounter  bool
 	hasOwnFlaw bool // a check fails in each run with a restart, whatever the store does
 	hasRareBug bool // see rareBug
+	served     *int // receives how many requests the store has counted; may be nil
 }
 
 func TestFull(t *testing.T)           { run(t, variant{}) }
@@ -26,6 +27,14 @@ func TestWithoutFault(t *testing.T)   { run(t, variant{noCrash: true}) }
 func TestWithoutCounter(t *testing.T) { run(t, variant{noCounter: true}) }
 func TestFlawed(t *testing.T)         { run(t, variant{without: workload.Persistence, hasOwnFlaw: true}) }
 func TestRareBug(t *testing.T)        { run(t, variant{hasRareBug: true}) }
+
+// TestCountsRequests has a check that is in no run.
+func TestCountsRequests(t *testing.T) {
+	served := 0
+	if run(t, variant{served: &served}); served == 0 {
+		t.Error("the store has counted no request")
+	}
+}
 
 func run(t *testing.T, v variant) {
 	faultline.Run(t, faultline.Options{Seeds: 6, Duration: 2 * time.Second}, func(w *faultline.World) {
@@ -42,6 +51,9 @@ func run(t *testing.T, v variant) {
 		if v.hasRareBug {
 			w.Final("no rare bug", func() error { return rareBug(server) })
 		}
+		if v.served != nil {
+			w.Final("the count is read", func() error { return addServed(v.served, server) })
+		}
 		keys, counter := workloads()
 		opt := workload.Options{Without: v.without, LargestValue: 16, Within: time.Minute}
 		if v.noCounter {
@@ -50,6 +62,13 @@ func run(t *testing.T, v variant) {
 			workload.Add(w, opt, keys, counter)
 		}
 	})
+}
+
+func addServed(sum *int, n *faultline.Node) error {
+	if s, isUp := faultline.Program[*server](n); isUp {
+		*sum += s.served
+	}
+	return nil
 }
 
 func restarts(n *faultline.Node) error {
