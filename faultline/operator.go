@@ -19,7 +19,7 @@ type Step func(op *Operator) error
 //
 // If a crash has interrupted a step of [Command.AfterFirstStart], and this stays its error, the run ends with a note and without
 // a verdict. In any other run it is an error like any other.
-var ErrResultLost = programs.ErrResultLost //faultline:allow package-var it never changes
+var ErrResultLost = programs.ErrResultLost
 
 // Operator is what a [Step] can use.
 type Operator struct {

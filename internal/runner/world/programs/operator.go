@@ -23,7 +23,7 @@ type Step struct {
 }
 
 // ErrResultLost is the error with which a step declares that an operator would begin again with empty disks.
-var ErrResultLost = errors.New("the result of an earlier try is lost") //faultline:allow package-var it never changes
+var ErrResultLost = errors.New("the result of an earlier try is lost")
 
 // Operator takes the steps of a command on one of its machines, in a process beside the server.
 type Operator struct {
