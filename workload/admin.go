@@ -16,8 +16,8 @@ import (
 type Admin struct {
 	// Name is what the history calls the operation, such as "transfer". Required.
 	Name string
-	// Do asks c.Node to do it. target is any server, also a server that is away. If Do returns an error, the operator
-	// tries the other servers as c.Node. Required.
+	// Do asks c.Node to do it. target is any server, also one that is away or that clients do not call. If Do returns an error,
+	// the operator tries the other servers as c.Node. Required.
 	Do func(c Call, target string) error
 	// Undo reverses a membership change. It may be nil. The operator calls it a while after Do, until it succeeds,
 	// and again when the faults end. It must also succeed if there is nothing to undo. Only one such change is made at a time.

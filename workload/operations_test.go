@@ -177,7 +177,8 @@ func TestPassSaysWhatItLacks(t *testing.T) {
 	out, err := exec.Command(os.Args[0], "-test.v", "-test.run=^TestHungDiskMayStopWrites$").CombinedOutput()
 	for _, want := range []string{
 		"not tried: a failover (fault.Default), writes while a disk hangs (Survives: HungDisk), a kill of all servers (fault.Operations), " +
-			"an empty disk (Survives: EmptyDisk), damaged files (Survives: DamagedFiles), new and removed members (workload.Members);",
+			"an empty disk (Survives: EmptyDisk), damaged files (Survives: DamagedFiles), wrong clocks (Survives: WrongClocks), " +
+			"a small disk (Survives: SmallDisk), new and removed members (workload.Members), that no server exits (Survives: StaysUp);",
 		"the slowest recovery took ",
 	} {
 		if err != nil || !strings.Contains(string(out), want) {
@@ -229,7 +230,7 @@ func TestMistakesInOperations(t *testing.T) {
 		members  *workload.Members
 	}{
 		"callback nodes have no addresses":  {promises: survives(workload.NewAddress)},
-		"Options.Survives is 64":            {promises: survives(64)},
+		"Options.Survives is 128":           {promises: survives(128)},
 		"Options.Quorum is 4":               {promises: workload.Options{Quorum: 4}},
 		"would have no effect":              {promises: workload.Options{Survives: workload.HungDisk, Without: workload.Progress}},
 		"Members.Add has no server to add":  {members: &workload.Members{Add: never}},

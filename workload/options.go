@@ -105,8 +105,17 @@ const (
 	// HungDisk extends [Progress] to the time in which the disk of one server hangs, so the others must replace that server.
 	// Disks hang in any case, and the other promises must hold.
 	HungDisk
+	// WrongClocks sets the wall clock of one server up to twelve hours ahead or behind. That clock jumps there and back, or it is
+	// wrong from a start of the server on. All other promises must hold.
+	WrongClocks
+	// SmallDisk leaves little room on the disk of one server. That server may refuse writes or exit. It loses nothing, and serves
+	// again once there is room. An [Admin] that fails for lack of room must not leave files behind that keep the disk full.
+	SmallDisk
+	// StaysUp promises that no mishap ends a server. An exit with a code other than 0 fails the run, unless that server's own
+	// disk has failed, or it is no member. A server may end with the code 143 of SIGTERM. A callback node must not kill itself.
+	StaysUp
 
-	allMishaps = EmptyDisk | NewAddress | DamagedFiles | HungDisk
+	allMishaps = EmptyDisk | NewAddress | DamagedFiles | HungDisk | WrongClocks | SmallDisk | StaysUp
 )
 
 func (o Options) promises(p Promise) bool { return o.Without&p == 0 }
@@ -125,6 +134,9 @@ func (o Options) spec() *spec.Spec {
 		NewAddress:   o.survives(NewAddress),
 		DamagedFiles: o.survives(DamagedFiles),
 		HungDisk:     o.survives(HungDisk),
+		WrongClocks:  o.survives(WrongClocks),
+		SmallDisk:    o.survives(SmallDisk),
+		StaysUp:      o.survives(StaysUp),
 		Quorum:       o.Quorum,
 		Windows:      map[string]time.Duration{},
 		LargestValue: o.LargestValue,
@@ -143,7 +155,7 @@ func (o Options) validate() error {
 	case o.LargestValue < 0 || o.LargestValue > ops.MostLargestValue:
 		return fmt.Errorf("Options.LargestValue is %d; it must be from 0 to %d", o.LargestValue, ops.MostLargestValue)
 	case o.Survives&^allMishaps != 0:
-		return fmt.Errorf("Options.Survives is %d; combine EmptyDisk, NewAddress, DamagedFiles and HungDisk", o.Survives)
+		return fmt.Errorf("Options.Survives is %d; combine EmptyDisk, NewAddress, DamagedFiles, HungDisk, WrongClocks, SmallDisk and StaysUp", o.Survives)
 	case !o.promises(Progress) && (o.survives(HungDisk) || o.Quorum != 0):
 		return errors.New("Options.Without drops Progress, so HungDisk and Options.Quorum would have no effect; remove them, or promise Progress")
 	case !o.promises(Durability) && o.Level != Eventual:

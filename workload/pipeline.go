@@ -33,6 +33,7 @@ func (t *test) assemble() {
 
 	v := &verdict{test: t}
 	t.clients.OnReturn(v.checkError)
+	t.OnExit = v.checkExit
 	if isBaseline {
 		v.waiting = t.addBaseline(first)
 	} else {

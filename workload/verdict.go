@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -28,6 +29,13 @@ type verdict struct {
 	waiting *liveness.Verdict // of that stage, or of the baseline; may be nil
 
 	unexpected *anomaly.Anomaly
+	exit       string // the harm of the first exit that breaks the promise StaysUp; may be empty
+}
+
+// checkExit takes an exit that breaks that promise.
+func (v *verdict) checkExit(harm, message string) {
+	v.exit = cmp.Or(v.exit, harm)
+	v.World.Fail(anomaly.StaysUp, "%s", message)
 }
 
 // checkError takes a call or a subscription that has ended.
@@ -86,6 +94,8 @@ func (v *verdict) violations(f *kernel.Failure) (all []run.Violation) {
 	switch {
 	case f.Check == anomaly.Errors && v.unexpected != nil:
 		all = append(all, source.Of(v.unexpected))
+	case f.Check == anomaly.StaysUp && v.exit != "":
+		all = append(all, source.OfServers(f.Check, f.Message, v.exit, finding.Damage(v.exit)))
 	case f.Check == kernel.KindPanic && slices.ContainsFunc(v.Parts.Machines.Group(machines.Servers), isOnServer):
 		all = append(all, source.OfServers(f.Check, f.Message, "a server panics", finding.Panic))
 	case f.Kind == faultline.KindStartup:

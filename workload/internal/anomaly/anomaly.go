@@ -14,6 +14,7 @@ import (
 const (
 	Progress     = "a connected majority makes progress"
 	Errors       = "servers respond only with expected errors"
+	StaysUp      = "the servers stay up"
 	Written      = "reads return only what was written"
 	Recovery     = "the servers recover"
 	Convergence  = "the replicas converge"

@@ -126,6 +126,7 @@ func (r *Run) run(phase time.Duration) {
 		r.tryCores,
 		r.tryReplacement,
 		r.recover,
+		r.trySmallDisk,
 		r.trySizes,
 		r.tryWindows,
 		r.tryLimits,
@@ -240,7 +241,7 @@ func (r *Run) tryAdmins() {
 	for _, a := range r.Admins {
 		r.Await(func(time.Duration) error {
 			var last []string
-			for _, target := range r.Names {
+			for _, target := range r.Targets() {
 				got := r.CallAny(0, a.Do(target))
 				last = append(last, Describe(got))
 				if a.Undo != nil {

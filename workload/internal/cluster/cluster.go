@@ -35,6 +35,10 @@ type Cluster struct {
 	HasCallbacks  bool // the servers are callback nodes, and so are the clients
 	TestsServices bool // the world has no servers but ready-made services
 
+	// OnExit is told of an exit that breaks the promise StaysUp. It gets the harm, and the whole message.
+	OnExit func(harm, message string)
+
+	cramped  []*kernel.Node                 // whose disks [Cluster.LimitDisk] has limited
 	exits    map[*kernel.Node]time.Duration // when each server has last ended by itself
 	outsides int                            // how many faults have kept a server outside of the core
 }
@@ -124,6 +128,7 @@ func (w watcher) NodeChanged(n *kernel.Node, change kernel.Change) {
 		w.history.AddCrash(at)
 		if change == kernel.Killed && w.Parts.Sim.Current() == n {
 			w.exits[n] = at.Time
+			w.judgeExit(n)
 		}
 	}
 }

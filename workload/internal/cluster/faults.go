@@ -40,30 +40,35 @@ type request struct {
 	isMade bool
 	what   string // as a pass names it
 	how    string // what the test writes to ask for it
-	rule   fault.Rule
+	// rules are the ways to cause it. A seed draws one of them, so that they hit only one server.
+	rules fault.Rules
 }
+
+func (r request) kind() fault.Kind { return r.rules[0].Kind }
 
 // requests returns all such faults, for a run whose faults last for some time.
 func (c *Cluster) requests(phase, takeover time.Duration) []request {
 	servers, versions := fault.Target{Group: machines.Servers}, c.Injector().Versions()
 	return []request{
-		{c.Spec.EmptyDisk, "an empty disk", "Survives: EmptyDisk", fault.Rule{
+		{c.Spec.EmptyDisk, "an empty disk", "Survives: EmptyDisk", fault.Rules{{
 			Kind:   fault.WipeDisk,
 			Weight: 40,
 			Every:  phase / 2,
 			For:    fault.Span{Min: 20 * time.Millisecond, Max: 2 * time.Second},
 			Target: servers,
-		}},
-		{c.Spec.DamagedFiles, "damaged files", "Survives: DamagedFiles", fault.Rule{
+		}}},
+		{c.Spec.DamagedFiles, "damaged files", "Survives: DamagedFiles", fault.Rules{{
 			Kind:     fault.Corrupt,
 			Weight:   50,
 			Every:    phase / 4,
 			Target:   servers,
 			Count:    fault.Range{Min: 1, Max: 2},
 			Profiles: []string{"flip", "cut", "zero"},
-		}},
-		{c.Spec.NewAddress, "a new address", "Survives: NewAddress", fault.NewAddresses().Only(fault.NewAddress)[0]},
-		{len(versions) > 0, "a rolling upgrade", "Version", fault.Rule{
+		}}},
+		{c.Spec.NewAddress, "a new address", "Survives: NewAddress", fault.NewAddresses().Only(fault.NewAddress)[:1]},
+		{c.Spec.WrongClocks, "wrong clocks", "Survives: WrongClocks", c.wrongClockRules(phase)},
+		{c.Spec.SmallDisk, "a small disk", "Survives: SmallDisk", smallDiskRules(phase)},
+		{len(versions) > 0, "a rolling upgrade", "Version", fault.Rules{{
 			Kind:     fault.Upgrade,
 			Weight:   50,
 			Every:    phase / 4,
@@ -71,22 +76,47 @@ func (c *Cluster) requests(phase, takeover time.Duration) []request {
 			Target:   fault.Target{Group: machines.Servers, Pick: fault.All},
 			Amount:   fault.Span{Min: takeover / 8, Max: takeover},
 			Profiles: versions,
-		}},
-		{len(c.Members.Spares) > 0, "new and removed members", "workload.Members", fault.Rule{
+		}}},
+		{len(c.Members.Spares) > 0, "new and removed members", "workload.Members", fault.Rules{{
 			Kind:   fault.Join,
 			Weight: 70,
 			Every:  phase / 3,
 			Target: fault.Target{Group: machines.Spares},
-		}},
+		}}},
 	}
+}
+
+// lastingRule returns a rule that hits one server early in half of the runs, and lasts for much of the run.
+func lastingRule(name string, kind fault.Kind, phase time.Duration) fault.Rule {
+	return fault.Rule{
+		Name:   name,
+		Kind:   kind,
+		Weight: 50,
+		Every:  phase / 8,
+		Most:   1,
+		For:    fault.Span{Min: phase / 4, Max: phase},
+		Target: fault.Target{Group: machines.Servers},
+	}
+}
+
+// isTried reports whether the test's faults include those of a request.
+func (c *Cluster) isTried(r request) bool {
+	if r.kind() == fault.ClockOffset { // the default faults move clocks too, but only by seconds
+		return c.hasWrongClocks()
+	}
+	return c.HasFaults(r.kind())
 }
 
 // RequestedRules returns the rules for the faults that the test has asked for. A test that has its own faults of such a kind
 // keeps only those.
 func (c *Cluster) RequestedRules(phase, takeover time.Duration) (rules fault.Rules) {
 	for _, r := range c.requests(phase, takeover) {
-		if r.isMade && !c.HasFaults(r.rule.Kind) && c.whyNotAdded(r.rule.Kind) == "" {
-			rules = append(rules, r.rule)
+		switch {
+		case !r.isMade || c.isTried(r) || c.whyNotAdded(r.kind()) != "":
+		case c.Parts.Plan.Experiment != nil: // its search chooses
+			rules = append(rules, r.rules...)
+		default:
+			rules = append(rules, r.rules[c.Parts.Sim.Stream("workload/requests").Derive(r.what).Below(0, uint64(len(r.rules)))])
 		}
 	}
 	return rules
@@ -109,6 +139,8 @@ func (c *Cluster) CheckServers() error {
 	switch hasCopies := slices.ContainsFunc(c.All(), func(n *kernel.Node) bool { return c.mayLose([]*kernel.Node{n}) }); {
 	case c.Spec.NewAddress && c.HasCallbacks:
 		return errors.New("Options.Survives has NewAddress, but callback nodes have no addresses; remove it")
+	case c.TestsServices && (c.Spec.WrongClocks || c.Spec.SmallDisk || c.Spec.StaysUp):
+		return errors.New("Options.Survives has WrongClocks, SmallDisk or StaysUp, but a ready-made service has no simulated clock, disk or process; remove them")
 	case (c.Spec.EmptyDisk || c.Spec.DamagedFiles) && !hasCopies:
 		return errors.New("Options.Survives lets a server lose its data, and no other server has a copy; add servers, or remove EmptyDisk and DamagedFiles")
 	}
@@ -118,8 +150,8 @@ func (c *Cluster) CheckServers() error {
 // CheckFaults returns an error if no fault can test a promise that the test has made. Call it after the setup.
 func (c *Cluster) CheckFaults() error {
 	for _, r := range c.requests(0, 0) {
-		if why := c.whyNotAdded(r.rule.Kind); r.isMade && !c.HasFaults(r.rule.Kind) && why != "" {
-			return fmt.Errorf("workload: no run can test %s, because %s; add a fault of the kind %s, or remove %s", r.what, why, r.rule.Kind, r.how)
+		if why := c.whyNotAdded(r.kind()); r.isMade && !c.isTried(r) && why != "" {
+			return fmt.Errorf("workload: no run can test %s, because %s; add a fault of the kind %s, or remove %s", r.what, why, r.kind(), r.how)
 		}
 	}
 	isHang := func(way fault.Allowance) bool { return way.Rule.Kind == fault.StallDisk }
@@ -162,15 +194,16 @@ func (c *Cluster) Untried() string {
 	add(c.hasRule(hangs) && c.toleratesAny() && !c.mustReplaceHungServer(), "writes while a disk hangs", "Survives: HungDisk")
 	add(isCluster && !c.hasRule(killsAll), "a kill of all servers", "fault.Operations")
 	for _, r := range c.requests(0, 0) {
-		switch kind := r.rule.Kind; kind {
-		case fault.Upgrade:
-			add(!c.HasFaults(kind), r.what, r.how)
+		switch kind := r.kind(); kind {
+		case fault.Upgrade, fault.ClockOffset, fault.FullDisk:
+			add(!c.isTried(r), r.what, r.how)
 		case fault.Join:
 			add(isCluster && !c.Members.MayChange(), r.what, r.how)
 		default:
 			add(isCluster && !c.HasFaults(kind) && (kind != fault.NewAddress || !c.HasCallbacks), r.what, r.how)
 		}
 	}
+	add(!c.Spec.StaysUp, "that no server exits", "Survives: StaysUp")
 	if len(names) == 0 || c.TestsServices {
 		return ""
 	}

@@ -142,6 +142,20 @@ func (c *Cluster) After(node string) string {
 	return names[(slices.Index(names, node)+1)%len(names)]
 }
 
+// Targets returns the names of the servers that an administrative operation can be about: those that clients call now, and
+// those that they never call.
+func (c *Cluster) Targets() []string {
+	var others []string
+	c.Simulator(func() { others = NamesOf(Except(c.All(), c.Servers)) })
+	return slices.Concat(c.Called(), others)
+}
+
+// DrawTarget returns one of the [Cluster.Targets].
+func (c *Cluster) DrawTarget(r *rand.Rand) string {
+	names := c.Targets()
+	return names[r.IntN(len(names))]
+}
+
 // DrawServer returns one of the servers that clients call now.
 func (c *Cluster) DrawServer(r *rand.Rand) string {
 	names := c.Called()

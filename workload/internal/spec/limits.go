@@ -32,6 +32,15 @@ const (
 	// LongestDiskStall is the longest stall of a disk that a test can write without promising to replace that server.
 	LongestDiskStall = 10 * time.Second
 
+	// LargestClockError is how far the promise WrongClocks moves a wall clock. A fault of the test tries that promise if it
+	// moves a clock by at least SmallestClockError.
+	LargestClockError  = 12 * time.Hour
+	SmallestClockError = time.Hour
+
+	// RoomPerLeftover limits what an operation may leave behind after it has failed for lack of room. Its new files may take this
+	// fraction of that room, as a line in a log does.
+	RoomPerLeftover = 2
+
 	// Forever is the age at which a request is repeated if the system promises never to forget it.
 	Forever = 24 * time.Hour
 

@@ -13,6 +13,7 @@ type Spec struct {
 
 	Durability, Persistence, Convergence, Progress bool
 	EmptyDisk, NewAddress, DamagedFiles, HungDisk  bool
+	WrongClocks, SmallDisk, StaysUp                bool
 
 	Quorum int
 	Needs  []Need

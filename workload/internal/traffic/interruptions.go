@@ -32,7 +32,7 @@ func (t *Traffic) drawInterruption(r *rand.Rand) interruption {
 		longest >>= r.IntN(halvings + 1)
 		return longest - time.Duration(r.Int64N(int64(longest/2)))
 	}
-	moment := interruption{server: t.DrawServer(r), after: draw(2*t.Pace.Takeover, 7)}
+	moment := interruption{server: t.DrawTarget(r), after: draw(2*t.Pace.Takeover, 7)}
 	if r.IntN(2) == 0 {
 		moment.pause = draw(t.Pace.Takeover/8, 4)
 	}

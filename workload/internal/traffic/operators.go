@@ -37,7 +37,7 @@ func (k Ticker) adminRounds() int {
 // administer is one round of an operator.
 func (t *Traffic) administer(me *client.Client, round int, a ops.Admin) {
 	r := me.Process.Rand
-	target, lasts := t.DrawServer(r), time.Duration(r.Int64N(int64(2*t.Pace.Takeover)))
+	target, lasts := t.DrawTarget(r), time.Duration(r.Int64N(int64(2*t.Pace.Takeover)))
 	if a.Undo == nil {
 		t.beginAdmin(me, round, a, target, t.drawInterruption(r))
 		return

@@ -194,7 +194,7 @@ func (t *Traffic) addLastDeleter() {
 			op := t.carefully(deleters[r.IntN(len(deleters))].Deletion(r), node)
 			follow := func(*client.Client, int) {}
 			if len(admins) > 0 {
-				a, target, moment := admins[r.IntN(len(admins))], t.DrawServer(r.Rand), t.drawInterruption(r.Rand)
+				a, target, moment := admins[r.IntN(len(admins))], t.DrawTarget(r.Rand), t.drawInterruption(r.Rand)
 				follow = func(me *client.Client, round int) { t.beginAdmin(me, round, a, target, moment) }
 			}
 			return func(me *client.Client, round int) {

@@ -25,13 +25,19 @@ var ways = []way{
 	{name: "deaf", kind: fault.Clog, isOnlyLong: true},
 	{name: "bridge", kind: fault.Bridge},
 	{name: "power-loss", kind: fault.PowerLoss},
-	{name: "cut-clock-back", kind: fault.ClockStep, isBackward: true, during: "cut"}, // a lease then seems to last
+	{name: "cut-clock-back", kind: fault.ClockStep, least: time.Nanosecond, isBackward: true, during: "cut"}, // a lease then seems to last
 	{name: "disk-hang", kind: fault.StallDisk, isOnlyLong: true},
 
+	{name: "clock-ahead", kind: fault.ClockStep, isOperation: true, least: time.Millisecond}, // what it has granted then seems to be over
 	{name: "kill-all", kind: fault.Kill, isOperation: true, hits: allServers},
 	{name: "upgrade", kind: fault.Upgrade, isOperation: true, hits: eachServerInTurn, eachProfile: true},
 	{name: halfUpgrade, kind: fault.Upgrade, isOperation: true, hits: halfOfTheServers, eachProfile: true},
 	{name: "new-address", kind: fault.NewAddress, isOperation: true},
+	{name: "hours-ahead", kind: fault.ClockOffset, isOperation: true, least: time.Hour},
+	{name: "hours-behind", kind: fault.ClockOffset, isOperation: true, least: time.Hour, isBackward: true},
+	{name: "start-hours-ahead", kind: fault.ClockStepDown, isOperation: true, least: time.Hour, isBrief: true},
+	{name: "start-hours-behind", kind: fault.ClockStepDown, isOperation: true, least: time.Hour, isBrief: true, isBackward: true},
+	{name: "small-disk", kind: fault.FullDisk, isOperation: true},
 	{name: "wipe", kind: fault.WipeDisk, isOperation: true},
 	{name: "cut-wipe", kind: fault.WipeDisk, isOperation: true, isBrief: true, during: "cut"},   // the server starts alone
 	{name: "damage", kind: fault.Corrupt, isOperation: true, eachProfile: true, during: "kill"}, // the restart reads the files
@@ -60,10 +66,13 @@ type way struct {
 	kind fault.Kind
 	hits reach
 
+	// least is how far the rule must let the fault move a clock, in the direction of the row. It is 0 for other faults.
+	least time.Duration
+
 	isOperation bool   // see [Takedown.IsOperation]
 	isBrief     bool   // the fault has the rule's shortest length
 	eachProfile bool   // each profile of the rule gets a takedown, which is named after it
-	isBackward  bool   // the fault has the rule's lowest amount, which must be negative
+	isBackward  bool   // the fault has the rule's lowest amount
 	isOnlyLong  bool   // only a long outage or the core step makes a takedown of it
 	during      string // the fault comes on top of the takedown with that name, which the rules must allow too
 }
@@ -169,14 +178,17 @@ func (w way) fault(a fault.Allowance, victim, profile string) (f fault.Fault, ok
 	if r.For.Max > 0 {
 		f.For = cmp.Or(a.For.Max, math.MaxInt64)
 	}
+	distance := f.Amount
+	if w.isBackward {
+		f.Amount, distance = r.Amount.Min, -r.Amount.Min
+	}
 	switch {
+	case w.least > 0 && distance < w.least:
+		return f, false
 	case a.IsCore:
 		f.When.State = fault.CoreStep
 	case r.Kind == fault.Bridge:
 		return bridge(a.Servers, victim, f.For)
-	case w.isBackward:
-		f.Amount = r.Amount.Min
-		return f, a.PicksOne && f.Amount < 0
 	case w.isBrief:
 		f.For = max(r.For.Min, min(f.For, time.Millisecond))
 	}

@@ -45,10 +45,10 @@ func TestTakedowns(t *testing.T) {
 		rules   fault.Rules
 		want    string // for n1
 	}{
-		{"the defaults", 3, fault.Default(), "bridge, cut from @servers, cut-clock-back from @servers, kill, one-way from @servers, outage, pause, pause-stop-clock, pause-timers-last, power-loss"},
+		{"the defaults", 3, fault.Default(), "bridge, clock-ahead, cut from @servers, cut-clock-back from @servers, kill, one-way from @servers, outage, pause, pause-stop-clock, pause-timers-last, power-loss"},
 		{"two servers have no bridge", 2, fault.Default().Only(fault.Bridge, fault.Kill), "kill"},
 		{"one server", 1, fault.Default(), ""},
-		{"without crashes", 3, fault.Default().WithoutCrashes().Without(fault.Pause, fault.Bridge, fault.OneWay), "cut from @servers, cut-clock-back from @servers"},
+		{"without crashes", 3, fault.Default().WithoutCrashes().Without(fault.Pause, fault.Bridge, fault.OneWay), "clock-ahead, cut from @servers, cut-clock-back from @servers"},
 		{"a written limit", 3, fault.Rules{written}, "cut up to 1s"},
 		{"a changed default", 3, shortened, "kill up to 100ms"},
 		{"a cap on all defaults", 3, capped, "kill up to 2s, pause up to 2s, pause-stop-clock up to 2s, pause-timers-last up to 2s"},
@@ -58,6 +58,8 @@ func TestTakedowns(t *testing.T) {
 		{"only majorities", 5, fault.Rules{{Kind: fault.Partition, Every: sec, For: fault.Span{Min: ms, Max: sec}, Target: servers, Picks: []fault.Pick{fault.Majority}}}, ""},
 		{"operations", 3, fault.Operations(), "kill-all up to 1s, long-disk-hang up to 3m0s"},
 		{"bad disks", 2, slices.Concat(fault.BadDisks(), fault.Default().Only(fault.Kill)), "kill"},
+		{"a clock that is hours behind", 3, fault.Rules{{Kind: fault.ClockOffset, Every: sec, For: fault.Span{Min: ms, Max: sec}, Target: servers,
+			Amount: fault.Span{Min: -2 * time.Hour, Max: time.Minute}}}, "hours-behind up to 1s"},
 		{"long outages", 3, fault.LongOutages().Only(fault.Pause), "long-pause up to 3m0s"},
 	}
 	for _, test := range tests {
