@@ -42,6 +42,19 @@ func (c *Command) AfterFirstStart(step Step) *Command {
 // AfterEachStart takes a step on each server of the command whenever its process starts, also during the faults.
 func (c *Command) AfterEachStart(step Step) *Command { return c.addStep("AfterEachStart", step, false) }
 
+// BeforeEachStart takes a step on each server of the command before its program begins, as an init container does. If that step
+// returns an error, the process exits with code 1.
+func (c *Command) BeforeEachStart(step Step) *Command {
+	switch w := c.world; {
+	case !w.before("Command.BeforeEachStart"):
+	case step == nil:
+		w.Sim().Misuse(fmt.Errorf("faultline: BeforeEachStart of %s is given no function; give it what the operator does", c.command.Name))
+	default:
+		c.command.AddEarlyStep(func(o *programs.Operator) error { return step(&Operator{Node: o.Machine.Name(), world: w, operator: o}) })
+	}
+	return c
+}
+
 func (c *Command) addStep(call string, step Step, isOnce bool) *Command {
 	w := c.world
 	if !w.before("Command."+call) || !w.parts.Programs.Enable() {

@@ -10,6 +10,7 @@ import (
 	"github.com/hmdsefi/faultline/faultline"
 	"github.com/hmdsefi/faultline/history"
 	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/workload/internal/baseline"
 	"github.com/hmdsefi/faultline/workload/internal/check"
 	"github.com/hmdsefi/faultline/workload/internal/client"
@@ -22,8 +23,8 @@ import (
 // defaultBudget is the budget of a test that sets none.
 const defaultBudget = 2 * time.Minute
 
-// Workload is an argument of [Add]. [Keys], [Counter], [Log], [Queue], [Lock], [Set], [Stream] and [Transactions] have clients.
-// [Admin] and [Members] have operators. [Needs] and [Retention] declare what the system does by design.
+// Workload is an argument of [Add]. [Keys], [Counter], [Log], [Queue], [Lock], [Set], [Stream], [Transactions] and [Expiry] have clients.
+// [Admin], [Members] and [Backup] have operators. [Needs] and [Retention] declare what the system does by design.
 type Workload interface {
 	// addTo checks the argument, and adds it to a run.
 	addTo(t *test) error
@@ -76,10 +77,12 @@ type test struct {
 	opt      Options
 	declared run.Workload
 
-	objects []object
-	admins  []ops.Admin
-	outline string   // says what the baseline depends on
-	checks  []string // those of the rows
+	objects    []object
+	admins     []ops.Admin
+	backups    *backups     // may be nil
+	restoresTo *kernel.Node // the spare of those backups; may be nil
+	outline    string       // says what the baseline depends on
+	checks     []string     // those of the rows
 
 	isBaseline bool
 	lessons    *lessons
@@ -105,7 +108,7 @@ func newTest(w *faultline.World, opt Options, workloads []Workload) (*test, erro
 	case !plan.IsDefault && plan.Quiet == 0:
 		return nil, errors.New("the replicas are compared in the quiet phase, and faultline.Options.QuietFor says that there is none; remove it")
 	}
-	t := &test{Cluster: c, opt: opt}
+	t := &test{Cluster: c, opt: opt, restoresTo: restoreTarget(workloads)}
 	for i, workload := range workloads {
 		if isNil(workload) {
 			return nil, fmt.Errorf("workload number %d is nil", i+1)
@@ -117,7 +120,7 @@ func newTest(w *faultline.World, opt Options, workloads []Workload) (*test, erro
 	if len(t.objects) == 0 {
 		return nil, errors.New("nothing is written; pass Keys or another workload to Add")
 	}
-	if err := errors.Join(t.checkDeclarations(), t.checkMembers(), t.CheckServers()); err != nil {
+	if err := errors.Join(t.checkDeclarations(), t.checkMembers(), t.checkBackup(), t.CheckServers()); err != nil {
 		return nil, err
 	}
 	return t, nil

@@ -162,6 +162,9 @@ func (t *test) demands() (names []string) {
 		{s.Within > 0, fmt.Sprint("the bound of ", s.Within)},
 		{s.LargestValue == 0 || s.LargestValue >= ops.DefaultLargestValue, "large values"},
 		{s.Lease > 0, fmt.Sprint("the lease of ", s.Lease)},
+		{s.Tolerance > 0, fmt.Sprint("the tolerance of ", s.Tolerance)},
+		{s.Tolerance > 0 && !s.FaultsExtend, "that faults extend no lifetime"},
+		{t.backups != nil, "backups"},
 	} {
 		if demand.isMade {
 			names = append(names, demand.name)

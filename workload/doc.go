@@ -13,11 +13,11 @@
 //
 // # Workloads
 //
-// [Keys], [Counter], [Log], [Queue], [Lock], [Set], [Stream] and [Transactions] each have one function for each operation.
+// [Keys], [Counter], [Log], [Queue], [Lock], [Set], [Stream], [Transactions] and [Expiry] each have one function for each operation.
 // [HTTP] writes those functions from requests, and [SQL] from a database. For gRPC, a client library or callback nodes, write them yourself: each gets a [Call] that names its server.
 // [Connection] keeps their connections.
 // An error is an unknown outcome, unless [Refused] has marked it or nothing was sent. [Admin] adds an administrative
-// operation, such as a snapshot. [Deduplicated] lets clients repeat their writes.
+// operation, such as a snapshot. [Backup] takes backups, and restores them. [Deduplicated] lets clients repeat their writes.
 //
 // # Promises
 //

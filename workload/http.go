@@ -220,7 +220,7 @@ func (p *parser) fail(err error) { p.mistake = cmp.Or(p.mistake, fmt.Errorf("%s:
 var placeholder = regexp.MustCompile(`\{([A-Za-z][\w-]*)\}`)
 
 // allPlaceholders are the placeholders other than {id}. No request has those of two rows.
-var allPlaceholders = [][]string{{"key", "old", "value"}, {"from", "after"}, {"server"}}
+var allPlaceholders = [][]string{{"key", "old", "value"}, {"key", "value", "seconds"}, {"from", "after"}, {"server"}}
 
 // unknownPlaceholder returns the first placeholder of a text that is not allowed, or "".
 func unknownPlaceholder(text string, allowed []string) string {

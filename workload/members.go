@@ -41,7 +41,7 @@ func (h HTTP) Members(add, remove string) Members {
 }
 
 func (m Members) addTo(t *test) error {
-	spares := t.Parts.Machines.Spares()
+	spares := slices.DeleteFunc(slices.Clone(t.Parts.Machines.Spares()), func(m *machines.Machine) bool { return m.Node == t.restoresTo })
 	switch {
 	case m.mistake != nil:
 		return m.mistake

@@ -71,6 +71,9 @@ func (t *test) sizables() []baseline.Sizable {
 
 func (t *test) livenessConfig() liveness.Config {
 	cfg := liveness.Config{Workloads: each[liveness.Workload](t.objects), Judge: t.checker.Weakest, Usual: t.lessons.Usual, Suspect: t.lessons.Stall}
+	if t.backups != nil {
+		cfg.Converged = t.backups.verify
+	}
 	if state := t.opt.State; state != nil {
 		cfg.Digest = &ops.Operation{
 			Function: &ops.Function{Name: "state", Field: "Options.State"},
@@ -111,6 +114,9 @@ func (t *test) addStages(v *verdict) {
 		HasOpenWrites:  seen.Usual != nil && seen.Usual.HasOpenWrites,
 		MayShrink:      seen.MayShrink,
 	})
+	if t.backups != nil {
+		t.backups.addClient(v.traffic)
+	}
 	v.addChecks(liveness.Add(t.clients, t.livenessConfig()))
 }
 

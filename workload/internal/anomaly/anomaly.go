@@ -24,6 +24,8 @@ const (
 	Isolated     = "transactions are isolated"
 	InOrder      = "subscribers get each change in order"
 	CatchUp      = "subscribers catch up"
+	Expires      = "keys expire on time"
+	Restores     = "backups can be restored"
 )
 
 // Anomaly is a promise that a run breaks. A nil anomaly is a pass.

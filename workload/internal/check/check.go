@@ -38,6 +38,7 @@ type Checker struct {
 // strength has the checks, from the weakest to the strongest.
 var strength = []string{
 	anomaly.Written,
+	anomaly.Expires,
 	anomaly.Progress,
 	anomaly.Recovery,
 	anomaly.Convergence,
@@ -47,6 +48,7 @@ var strength = []string{
 	anomaly.Isolated,
 	anomaly.InOrder,
 	anomaly.CatchUp,
+	anomaly.Restores,
 }
 
 // Names returns the checks that a test makes at the end of a run, from the weakest to the strongest. own has those of its workloads.

@@ -36,6 +36,12 @@ type Workload interface {
 	Touch(id string) ops.Operation
 }
 
+// Timed is a workload whose state changes with time alone.
+type Timed interface {
+	// SettlesAt returns when the writes so far have had their last effect.
+	SettlesAt() time.Duration
+}
+
 // Part is a piece of the state that one server can show, such as a key. A system with shards may have no server that shows all parts.
 type Part struct {
 	Read func(id string) ops.Operation
@@ -55,6 +61,8 @@ type Config struct {
 	Digest *ops.Operation
 	// Judge returns the weakest promise that the history breaks, or nil. It gets the final reads, or else what is wrong with them.
 	Judge func(readings []ops.Reading, unsettled *anomaly.Anomaly) *anomaly.Anomaly
+	// Converged makes further demands once all servers agree, before anything is written again. It may be nil.
+	Converged func(*Patient) *anomaly.Anomaly
 
 	// Usual adds a demand: a server may turn a call away only as a server of the baseline has. It may be nil.
 	Usual *Usual

@@ -44,17 +44,38 @@ func (r *recovery) late(check, harm string, err error) *anomaly.Anomaly {
 // Recover reads every server until the servers agree and have all confirmed writes. It then writes once more. The writes come
 // last, because they can repair a replica.
 func (s *Stage) Recover(me *client.Client) *anomaly.Anomaly {
+	s.awaitTimed(me)
 	me.Simulator(func() { s.Note(nil) })
 	r := s.newRecovery(me)
 	found := r.converge()
 	if found == nil && r.repeatOldWrites() {
 		found = r.converge()
 	}
+	if found == nil && s.Converged != nil && s.isWhole() {
+		found = s.Converged(r.Patient)
+	}
 	if found == nil {
 		found = r.writeAgain()
 	}
 	s.slowest = slices.Max(append(r.Waits, s.slowest))
 	return found
+}
+
+// awaitTimed waits until time alone changes no workload any more.
+func (s *Stage) awaitTimed(me *client.Client) {
+	for _, w := range s.Workloads {
+		if timed, ok := w.(Timed); ok {
+			var at time.Duration
+			me.Simulator(func() { at = timed.SettlesAt() })
+			me.Sleep(max(at-me.Now(), 0))
+		}
+	}
+}
+
+// isWhole reports whether each server must serve again.
+func (s *Stage) isWhole() (is bool) {
+	s.clients.Simulator(func() { is = len(s.lost()) == 0 })
+	return is
 }
 
 // finishChanges ends the changes of the members that have begun. Nobody can tell what a quorum is before that.

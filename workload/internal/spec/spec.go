@@ -22,6 +22,9 @@ type Spec struct {
 
 	// Lease is that of the lock. It is 0 without one.
 	Lease time.Duration
+	// Tolerance and FaultsExtend are those of the keys that expire.
+	Tolerance    time.Duration
+	FaultsExtend bool
 	// Windows says for each workload that deduplicates how long it remembers a request. 0 means forever.
 	Windows map[string]time.Duration
 

@@ -11,25 +11,30 @@ import (
 
 func TestEtcd(t *testing.T) {
 	faultline.Run(t, faultline.Options{}, func(w *faultline.World) {
-		w.Commands(3, "etcd", "go.etcd.io/etcd/server/v3",
-			"--name=$(HOSTNAME)",
-			"--data-dir=/data",
-			"--listen-client-urls=http://0.0.0.0:2379",
-			"--advertise-client-urls=http://$(HOSTNAME):2379",
-			"--listen-peer-urls=http://0.0.0.0:2380",
-			"--initial-advertise-peer-urls=http://$(HOSTNAME):2380",
-			"--initial-cluster=etcd-0=http://etcd-0:2380,etcd-1=http://etcd-1:2380,etcd-2=http://etcd-2:2380",
-			"--snapshot-count=10", // so that a member which was away needs a snapshot
-			"--snapshot-catchup-entries=10",
-		).Ready(faultline.Answers(2379, "/health"))
+		addCluster(w)
 		workload.Add(w, workload.Options{}, workload.Keys{Put: put, Get: get, Delete: remove})
 	})
+}
+
+func addCluster(w *faultline.World) {
+	w.Commands(3, "etcd", "go.etcd.io/etcd/server/v3",
+		"--name=$(HOSTNAME)",
+		"--data-dir=/data",
+		"--listen-client-urls=http://0.0.0.0:2379",
+		"--advertise-client-urls=http://$(HOSTNAME):2379",
+		"--listen-peer-urls=http://0.0.0.0:2380",
+		"--initial-advertise-peer-urls=http://$(HOSTNAME):2380",
+		"--initial-cluster=etcd-0=http://etcd-0:2380,etcd-1=http://etcd-1:2380,etcd-2=http://etcd-2:2380",
+		"--snapshot-count=10", // so that a member which was away needs a snapshot
+		"--snapshot-catchup-entries=10",
+	).Ready(faultline.Answers(2379, "/health"))
 }
 
 // pair is a key and its value. JSON has them in base64.
 type pair struct {
 	Key   []byte `json:"key"`
 	Value []byte `json:"value,omitempty"`
+	Lease string `json:"lease,omitempty"`
 }
 
 func send(c workload.Call, method string, p pair) (response string, err error) {
@@ -41,7 +46,7 @@ func send(c workload.Call, method string, p pair) (response string, err error) {
 }
 
 func put(c workload.Call, key, value string) error {
-	_, err := send(c, "put", pair{[]byte(key), []byte(value)})
+	_, err := send(c, "put", pair{Key: []byte(key), Value: []byte(value)})
 	return err
 }
 

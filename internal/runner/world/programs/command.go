@@ -27,9 +27,10 @@ type Command struct {
 
 	ShardPrefix string // precedes the shard in a line that changes a role; may be empty
 
-	set      *Set
-	steps    []Step
-	deployed map[*machines.Machine]Form // overrides Form for the machines that an upgrade has reached
+	set        *Set
+	steps      []Step
+	earlySteps []func(*Operator) error
+	deployed   map[*machines.Machine]Form // overrides Form for the machines that an upgrade has reached
 }
 
 // NewCommand returns a command that has no machines yet.
@@ -97,7 +98,12 @@ func (c *Command) refuse(call, pkg string, err error) {
 // launch says how a process of the command starts.
 func (c *Command) launch(m *machines.Machine, args []string) simgo.Launch {
 	launch := c.launchBeside(m, args)
-	launch.Start = c.Forwards.Start
+	launch.Start = func() error {
+		if err := c.takeEarlySteps(m); err != nil {
+			return err
+		}
+		return c.Forwards.Start()
+	}
 	launch.Prepare = func() error {
 		err := c.restoreFiles(m)
 		if err == nil {
