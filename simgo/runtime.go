@@ -126,10 +126,11 @@ type Runtime struct {
 	records        records
 	places         places
 	codes          map[Work]*kernel.Code
-	relayedRoutes  map[callers]uint64      // see Process.TakeOver
-	starts         Starts                  // nil unless they are followed
-	suspects       map[uint64]handlerPanic // by goroutine, see Runtime.recovered
-	lookups        []fact.Lookup           // see Process.NoteNotFound
+	relayedRoutes  map[callers]uint64           // see Process.TakeOver
+	starts         Starts                       // nil unless they are followed
+	suspects       map[uint64]handlerPanic      // by goroutine, see Runtime.recovered
+	lookups        []fact.Lookup                // see Process.NoteNotFound
+	descriptors    map[*Process]map[Holding]int // nil unless they are counted
 	brokenReads    []BrokenRead
 	isTraced       bool // the run has a full trace
 	observed       observed

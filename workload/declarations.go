@@ -148,6 +148,7 @@ func (t *test) demands() (names []string) {
 		{s.Persistence, "the promise Persistence"},
 		{s.Convergence, "the promise Convergence"},
 		{s.Progress, "the promise Progress"},
+		{s.Cleanup, "the promise Cleanup"},
 		{s.EmptyDisk, "the promise EmptyDisk"},
 		{s.NewAddress, "the promise NewAddress"},
 		{s.DamagedFiles, "the promise DamagedFiles"},

@@ -22,7 +22,7 @@
 // # Promises
 //
 // The [Level] says what reads may return. Each level also demands that confirmed writes last, that the replicas converge,
-// and that a connected majority makes progress. [Options.Without] drops such a promise by name, and [Needs] and [Retention]
+// that a connected majority makes progress, and that nothing grows with each failover. [Options.Without] drops such a promise by name, and [Needs] and [Retention]
 // declare exceptions. Nothing else weakens a check. A failure names the strongest level that still holds in its run.
 //
 // # A test

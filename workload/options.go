@@ -85,8 +85,10 @@ const (
 	// Progress promises that writes succeed while a majority of the servers is up and connected, see [Options.Quorum]. That holds
 	// for each key, and for each kind of write. [Needs] declares the exceptions. Without it, writes must still succeed after the faults.
 	Progress
+	// Cleanup promises that no line of the servers piles up goroutines, connections or files with each outage. A pool may fill up.
+	Cleanup
 
-	allPromises = Durability | Persistence | Convergence | Progress
+	allPromises = Durability | Persistence | Convergence | Progress | Cleanup
 )
 
 // Mishap is a set of events that only some systems promise to survive, see [Options.Survives].
@@ -130,6 +132,7 @@ func (o Options) spec() *spec.Spec {
 		Persistence:  o.promises(Persistence),
 		Convergence:  o.promises(Convergence),
 		Progress:     o.promises(Progress),
+		Cleanup:      o.promises(Cleanup),
 		EmptyDisk:    o.survives(EmptyDisk),
 		NewAddress:   o.survives(NewAddress),
 		DamagedFiles: o.survives(DamagedFiles),
@@ -151,7 +154,7 @@ func (o Options) validate() error {
 	case o.Level > Eventual:
 		return fmt.Errorf("Options.Level is %d; use Linearizable, StaleReads or Eventual", o.Level)
 	case o.Without&^allPromises != 0:
-		return fmt.Errorf("Options.Without is %d; combine Durability, Persistence, Convergence and Progress", o.Without)
+		return fmt.Errorf("Options.Without is %d; combine Durability, Persistence, Convergence, Progress and Cleanup", o.Without)
 	case o.LargestValue < 0 || o.LargestValue > ops.MostLargestValue:
 		return fmt.Errorf("Options.LargestValue is %d; it must be from 0 to %d", o.LargestValue, ops.MostLargestValue)
 	case o.Survives&^allMishaps != 0:

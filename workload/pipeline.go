@@ -11,6 +11,7 @@ import (
 	"github.com/hmdsefi/faultline/workload/internal/baseline"
 	"github.com/hmdsefi/faultline/workload/internal/check"
 	"github.com/hmdsefi/faultline/workload/internal/client"
+	"github.com/hmdsefi/faultline/workload/internal/growth"
 	"github.com/hmdsefi/faultline/workload/internal/liveness"
 	"github.com/hmdsefi/faultline/workload/internal/ops"
 	"github.com/hmdsefi/faultline/workload/internal/traffic"
@@ -117,7 +118,9 @@ func (t *test) addStages(v *verdict) {
 	if t.backups != nil {
 		t.backups.addClient(v.traffic)
 	}
-	v.addChecks(liveness.Add(t.clients, t.livenessConfig()))
+	cfg := t.livenessConfig()
+	cfg.Finally = growth.Stage(t.Cluster, cfg.Workloads, seen.Mute())
+	v.addChecks(liveness.Add(t.clients, cfg))
 }
 
 // declare tells the runner what it needs to know.
@@ -137,6 +140,7 @@ func (t *test) declare(v *verdict) {
 		return rules
 	}
 	d.CoreAllowances = t.SearchedWays
+	d.Soaks = func() int { return growth.Count(t.Cluster, seen.Mute()) }
 	d.Unsettled, d.Violations = v.unsettled, v.violations
 	d.OverdueSince = func() time.Duration {
 		if v.stage == nil {

@@ -26,6 +26,8 @@ const (
 	ColdStart = "setup/cold start"
 	// Baseline is the only choice in the schedule of a workload's first run. The seed decides which first run that is.
 	Baseline = "setup/baseline"
+	// Soak is the number of the outage that a workload repeats after its checks, to see whether anything grows with it.
+	Soak = "setup/repeated outage"
 	// Race is 1 if two steps of a scenario run at once. Its key says which steps, and how.
 	Race = "setup/two steps at once"
 	// Trial is 1 if a scenario sends its requests in another special way. Its key says how.

@@ -56,6 +56,9 @@ type Conditions struct {
 	HasNoFaults   bool // the run leaves out the test's script too
 	DrawsCore     bool // a workload may keep servers outside of the core, as it does in a seed
 
+	// Soak, unless it is 0, is the value of the choice of that name.
+	Soak int
+
 	// Branches says from when on the run draws from other seeds.
 	Branches []kernel.Branch
 	// StallsFrom, unless it is 0, is the moment from which on goroutines stall often.

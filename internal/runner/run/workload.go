@@ -31,6 +31,8 @@ type Workload struct {
 	Rules func() fault.Rules
 	// CoreAllowances returns the ways in which a search may keep a server outside of the core.
 	CoreAllowances func() []fault.Allowance
+	// Soaks returns how many outages a search for leaks can ask for, see [Conditions.Soak].
+	Soaks func() int
 
 	// Unsettled returns what the workload still finds wrong after the faults, or nil.
 	Unsettled func() error

@@ -3,11 +3,13 @@
 package searches
 
 import (
+	"slices"
 	"time"
 
 	"github.com/hmdsefi/faultline/internal/runner/search"
 	"github.com/hmdsefi/faultline/internal/runner/searches/failovers"
 	"github.com/hmdsefi/faultline/internal/runner/searches/sites"
+	"github.com/hmdsefi/faultline/internal/runner/searches/soaks"
 )
 
 // The default budgets.
@@ -17,7 +19,7 @@ const (
 )
 
 // OfRun has the searches of faultline.Run.
-var OfRun = search.List{sites.Search, failovers.Search}
+var OfRun = search.List{sites.Search, failovers.Search, soaks.Search}
 
 // ForRun returns the tables of faultline.Run.
 func ForRun() search.System {
@@ -57,7 +59,16 @@ func ForRun() search.System {
 			{Of: search.Seeds, Percent: 50},
 		}, late...),
 	}
-	return search.System{Budget: runBudget, Searches: OfRun, Tables: []search.Table{cluster, singleServer, other}}
+	return search.System{Budget: runBudget, Searches: OfRun, Tables: []search.Table{withSoaks(cluster), cluster, singleServer, other}}
+}
+
+// withSoaks returns the table of a cluster whose workload looks for leaks. Its first turn gives up the share of that search.
+func withSoaks(t search.Table) search.Table {
+	const percent = 3 // its last run may exceed that
+	t.When, t.InLaps = soaks.Search, slices.Clone(t.InLaps)
+	t.InLaps[0].Percent -= percent
+	t.Then = append([]search.Turn{{Of: soaks.Search, Percent: percent, Runs: search.UnlessFixed}}, t.Then...)
+	return t
 }
 
 // ForExpectFailure returns the table of faultline.ExpectFailure. That function returns a seed, so the seeds come first.

@@ -81,6 +81,7 @@ type World struct {
 	Debugger *stops.Session // nil except in faultline debug
 
 	Descriptions []string // of what the setup has drawn
+	MaxEvents    uint64   // that the test allows a run
 
 	// IsBusy keeps the run going beyond its end, while a check is at work. It may be nil.
 	IsBusy func() bool
@@ -109,6 +110,7 @@ func (w *World) AddFailStop(isDeliberate func(n *kernel.Node, message string) bo
 func newExecution(r Recipe) *execution {
 	programs.RefuseNesting()
 	e := &execution{recipe: r}
+	e.MaxEvents = r.Options.MaxEvents
 	if r.Replay != nil {
 		e.recipe.Experiment = nil
 	} else if r.Experiment != nil {

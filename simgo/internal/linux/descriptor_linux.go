@@ -8,6 +8,8 @@ import (
 	"slices"
 	"syscall"
 	"time"
+
+	"github.com/hmdsefi/faultline/simgo"
 )
 
 // File is what a descriptor leads to. Read and Write of a [Pollable] file return EAGAIN instead of
@@ -42,6 +44,7 @@ type Description struct {
 
 	refs     int
 	watchers []watcher
+	closed   func() // see [simgo.Process.NoteDescriptor]; may be nil
 }
 
 // Hold adds a reference, for [Description.Release].
@@ -56,6 +59,9 @@ func (d *Description) Release(c *Call) syscall.Errno {
 		if item, ok := w.(*epollItem); ok {
 			item.remove()
 		}
+	}
+	if d.closed != nil {
+		d.closed()
 	}
 	return d.File.Close(c)
 }
@@ -181,6 +187,12 @@ func (p *Process) Room(count int) syscall.Errno {
 // Install gives an open file the lowest free descriptor. The caller has asked for [Process.Room].
 // Of flags, only O_CLOEXEC counts.
 func (p *Process) Install(d *Description, flags int) int {
+	resource := simgo.OpenFiles
+	_, isOnDisk := d.File.(Lockable)
+	if _, isQueued := d.File.(Queued); isQueued && !isOnDisk {
+		resource = simgo.Connections
+	}
+	d.closed = p.of.NoteDescriptor(resource)
 	return p.table.put(p.table.free(0), d, flags&syscall.O_CLOEXEC != 0)
 }
 

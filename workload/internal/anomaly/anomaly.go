@@ -25,6 +25,7 @@ const (
 	InOrder      = "subscribers get each change in order"
 	CatchUp      = "subscribers catch up"
 	Expires      = "keys expire on time"
+	Cleanup      = "nothing grows with the faults"
 	Restores     = "backups can be restored"
 )
 

@@ -49,6 +49,7 @@ var strength = []string{
 	anomaly.InOrder,
 	anomaly.CatchUp,
 	anomaly.Restores,
+	anomaly.Cleanup,
 }
 
 // Names returns the checks that a test makes at the end of a run, from the weakest to the strongest. own has those of its workloads.
@@ -59,6 +60,7 @@ func Names(declared *spec.Spec, own []string) []string {
 		anomaly.Recovery:    true,
 		anomaly.Convergence: declared.Convergence,
 		anomaly.Durability:  declared.Durability,
+		anomaly.Cleanup:     declared.Cleanup,
 	}
 	return slices.DeleteFunc(slices.Clone(strength), func(name string) bool { return !isMade[name] && !slices.Contains(own, name) })
 }

@@ -63,6 +63,8 @@ type Config struct {
 	Judge func(readings []ops.Reading, unsettled *anomaly.Anomaly) *anomaly.Anomaly
 	// Converged makes further demands once all servers agree, before anything is written again. It may be nil.
 	Converged func(*Patient) *anomaly.Anomaly
+	// Finally goes on with a run that has passed. It may be nil.
+	Finally func(*Patient) *anomaly.Anomaly
 
 	// Usual adds a demand: a server may turn a call away only as a server of the baseline has. It may be nil.
 	Usual *Usual
@@ -111,7 +113,10 @@ func (s *Stage) run(me *client.Client) *anomaly.Anomaly {
 		return found
 	}
 	s.awaitSilence(me)
-	return s.Recover(me)
+	if found := s.Recover(me); found != nil || s.Finally == nil || !s.isWhole() {
+		return found
+	}
+	return s.Finally(s.NewPatient(me))
 }
 
 // awaitSilence waits until the calls of the other clients have returned.

@@ -41,6 +41,10 @@ const (
 	// fraction of that room, as a line in a log does.
 	RoomPerLeftover = 2
 
+	// SoakOutages is how often an outage is repeated at least before a count that keeps pace with it is a leak. A pool that needs
+	// more outages to fill up looks like one.
+	SoakOutages = 500
+
 	// Forever is the age at which a request is repeated if the system promises never to forget it.
 	Forever = 24 * time.Hour
 

@@ -11,9 +11,9 @@ import (
 type Spec struct {
 	Level Level
 
-	Durability, Persistence, Convergence, Progress bool
-	EmptyDisk, NewAddress, DamagedFiles, HungDisk  bool
-	WrongClocks, SmallDisk, StaysUp                bool
+	Durability, Persistence, Convergence, Progress, Cleanup bool
+	EmptyDisk, NewAddress, DamagedFiles, HungDisk           bool
+	WrongClocks, SmallDisk, StaysUp                         bool
 
 	Quorum int
 	Needs  []Need
