@@ -50,7 +50,9 @@ func (c *Command) BeforeEachStart(step Step) *Command {
 	case step == nil:
 		w.Sim().Misuse(fmt.Errorf("faultline: BeforeEachStart of %s is given no function; give it what the operator does", c.command.Name))
 	default:
-		c.command.AddEarlyStep(func(o *programs.Operator) error { return step(&Operator{Node: o.Machine.Name(), world: w, operator: o}) })
+		c.command.AddEarlyStep(func(o *programs.Operator) error {
+			return step(&Operator{Node: o.Machine.Name(), world: w, operator: o})
+		})
 	}
 	return c
 }
