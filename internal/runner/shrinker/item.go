@@ -69,7 +69,7 @@ func scheduleOf(whole *fault.Schedule, entries []item) *fault.Schedule {
 		switch {
 		case e.fault != nil && e.fault.At < h.faultsEnd():
 			s.Faults = append(s.Faults, *e.fault)
-		case e.choice != nil && h.reaches(*e.choice):
+		case e.choice != nil && h.reaches(*e.choice, whole):
 			s.Choices = append(s.Choices, *e.choice)
 			if e.minimal {
 				client, _ := choice.IsOperation(*e.choice)

@@ -2,6 +2,7 @@ package shrinker
 
 import (
 	"testing"
+	"time"
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/runner/choice"
@@ -25,5 +26,19 @@ func TestEntriesOfNamesLikeOurs(t *testing.T) {
 				t.Errorf("a number that the setup draws gets weaker as %v", weaker)
 			}
 		}
+	}
+}
+
+// The checks of a workload go on beyond the end of a run, and its failure may need their order of goroutines.
+func TestChoicesBeyondTheEndHoldAtTheSameLength(t *testing.T) {
+	whole := &fault.Schedule{Quiet: time.Second, Duration: 2 * time.Second}
+	whole.Choices = []kernel.Choice{{Point: "net/n1/n2/drop", N: 1, Value: 1, Time: kernel.Time(time.Minute)}}
+	entries := itemsOf(whole)
+	if got := scheduleOf(whole, entries).Choices; len(got) != 1 {
+		t.Errorf("the same run has the choices %v, want %v", got, whole.Choices)
+	}
+	entries[len(entries)-1].shape.resize(time.Second / 2)
+	if got := scheduleOf(whole, entries).Choices; len(got) != 0 {
+		t.Errorf("a shorter run has the choices %v, want none", got)
 	}
 }

@@ -52,13 +52,14 @@ func (h *runShape) faultsEnd() time.Duration {
 }
 
 // reaches reports whether a choice can apply: not after the end of the run, and operations not in
-// a quiet phase in which clients run whatever they like.
-func (h *runShape) reaches(c kernel.Choice) bool {
+// a quiet phase in which clients run whatever they like. A check that waits lets a run go on beyond
+// its end. The choices of that time hold while the run is as long as the one that has made them.
+func (h *runShape) reaches(c kernel.Choice, made *fault.Schedule) bool {
 	at := time.Duration(c.Time)
 	if _, is := choice.IsOperation(c); is && h.load == choice.LoadListedThenQuiet && h.quiet > 0 {
 		return at < h.quiet
 	}
-	return at <= h.duration
+	return at <= h.duration || h.duration == made.Duration
 }
 
 // weaker returns the shapes of simpler runs that can fail like f: without unlisted operations,
