@@ -72,3 +72,21 @@ func TestRedirectToAServerThatServesIsAlwaysRight(t *testing.T) {
 	wantVerdict(t, 3, "", turnsAway("stream", hasRestarted, reply{Leader: "n1"}))
 	wantVerdict(t, 3, "a server does not serve reads", turnsAway("keys", hasRestarted, reply{Leader: "n3"}))
 }
+
+func TestFollowerMustAnswerEachKindOfWrite(t *testing.T) {
+	for _, usual := range []reply{{Leader: "n1"}, {Refusal: "ask the leader"}} {
+		for want, afterRestart := range map[string]reply{"": usual, "a server does not serve writes": silence} {
+			wantVerdict(t, 12, want, func(w *faultline.World) {
+				s := addFronts(w, func(f *front, c command) reply {
+					if f.node.Boot() > 1 && c.Do == "delete" {
+						return afterRestart
+					}
+					return f.unlessLeader(c, usual)
+				})
+				workload.Add(w, withoutFailover, s.keys())
+				w.Faults(nil)
+				w.Script(killOf("n3"))
+			})
+		}
+	}
+}

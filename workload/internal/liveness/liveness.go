@@ -3,7 +3,7 @@
 //  1. The simulator heals a core, which is just the declared quorum, and keeps the other servers faulty. One patient client
 //     must read, and make each kind of write, at every key and object.
 //  2. Everything heals. The replicas must converge, and the client must make each kind of write again. The servers that
-//     confirm writes take turns at those.
+//     confirm, redirect or refuse writes take turns at those.
 //
 // The client gives up when it has got no further for the declared deadline. Only some runs have the first step, because its
 // writes can repair a replica.

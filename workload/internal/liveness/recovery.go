@@ -287,7 +287,7 @@ func (r *recovery) writeAgain() (found *anomaly.Anomaly) {
 	return found
 }
 
-// drawTurns returns the servers that have confirmed writes in the baseline, and that must still serve. Any of them may come first.
+// drawTurns returns the servers that have given writes a definite answer in the baseline, and that must still serve. Any of them may come first.
 func (r *recovery) drawTurns(w Workload) (turns []string) {
 	if r.Usual == nil {
 		return nil

@@ -3,6 +3,7 @@ package liveness
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -30,7 +31,7 @@ type Usual struct {
 	// HasOpenWrites says that some server responds to each write with an error that leaves its outcome unknown.
 	HasOpenWrites bool
 
-	writers map[string][]string // the servers that have confirmed a write, by workload
+	writers map[string][]string // the servers that have confirmed, redirected or refused a write, by workload
 }
 
 // responses are the ways in which servers have turned reads away, or writes. With nil, any way is usual.
@@ -99,12 +100,15 @@ func Observe(me *client.Client, workloads []Workload) (*Usual, error) {
 	err := u.observe(writes, &u.ofWrites)
 	u.HasOpenWrites = slices.ContainsFunc(writes.failures(), func(v *visit) bool { return v.IsAnswered && v.Status == history.Unknown })
 	for _, row := range writes.rows {
-		u.writers[row.workload] = row.served()
+		u.writers[row.workload] = slices.DeleteFunc(slices.Sorted(maps.Keys(row.visits)), func(node string) bool {
+			v := row.visits[node]
+			return v.err != nil && (!v.IsAnswered || v.Status != history.Fail)
+		})
 	}
 	return u, err
 }
 
-// ObserveTurns asks each server that has confirmed a write for all other writes of a workload. A follower may forward
+// ObserveTurns asks each server that has given a write a definite answer for all other writes of a workload. A follower may forward
 // only some kinds of write, and a server of some shards only some keys.
 func (u *Usual) ObserveTurns(p *Patient, w Workload) (found *anomaly.Anomaly) {
 	note := func(got client.Result, waited time.Duration) bool {
