@@ -366,13 +366,7 @@ func (in *Injector) fire(p *planned, at *kernel.Node) {
 		p.end()
 	case p.Kind == Terminate || p.Kind == NewAddress: // it ends when its nodes are back
 	case p.For > 0:
-		s := in.sys.Sim
-		s.ScheduleKeyed(s.Now().Add(p.For), nil, kernel.Device, p.tie(1), kernel.Func(func() {
-			if p.active {
-				in.record(in.syms.end, p)
-				p.end()
-			}
-		}))
+		p.scheduleEnd()
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/history"
 	"github.com/hmdsefi/faultline/internal/runner/world"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/workload/internal/baseline"
@@ -138,6 +139,9 @@ func (t *test) declare(v *verdict) {
 			rules = append(rules, v.traffic.InterruptingRules()...)
 		}
 		return rules
+	}
+	d.OnReturn = func(f func(*history.Operation)) {
+		t.clients.OnReturn(func(_ ops.Operation, r client.Result) { f(r.Operation) })
 	}
 	d.CoreAllowances = t.SearchedWays
 	d.Soaks = func() int { return growth.Count(t.Cluster, seen.Mute()) }

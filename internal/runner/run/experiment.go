@@ -46,6 +46,22 @@ func InStartUp(f fault.Fault) fault.Fault {
 // IsOfStartUp reports whether a fault belongs to the start-up phase.
 func IsOfStartUp(f fault.Fault) bool { return strings.HasSuffix(f.ID, startUpID) }
 
+// chainID begins the IDs of the faults of a chain of failovers.
+const chainID = "chain/"
+
+// InChain returns the ID of a fault that is a part of a chain of failovers.
+func InChain(id string) string { return chainID + id }
+
+// IsOfChain reports whether a fault belongs to a chain. Its For may not be known while it goes on, see [Pilot].
+func IsOfChain(f fault.Fault) bool { return strings.HasPrefix(f.ID, chainID) }
+
+// Pilot chooses the faults of a run while it watches that run. No schedule replays the trace of such a run.
+type Pilot interface {
+	// Substitutes returns the experiments that may stand for the run, which has failed. The simplest comes first.
+	// The last has the same faults, and no pilot.
+	Substitutes(*Result) []Experiment
+}
+
 // Conditions are what an experiment changes in a run, apart from its faults.
 type Conditions struct {
 	IsCold        bool // the run begins with empty disks
@@ -54,6 +70,7 @@ type Conditions struct {
 	EndsHalfway   bool // the run has no fault, so a workload ends halfway between its first write and the quiet phase
 	SparesStopped bool // no fault starts a server that the test has stopped
 	HasNoFaults   bool // the run leaves out the test's script too
+	HasOwnBudget  bool // the experiment itself limits how many servers are away
 	DrawsCore     bool // a workload may keep servers outside of the core, as it does in a seed
 
 	// Soak, unless it is 0, is the value of the choice of that name.
@@ -78,6 +95,7 @@ type Stage struct {
 	Injector *fault.Injector
 	Rules    fault.Rules    // that hold in this phase
 	Reliable []string       // services whose calls must succeed
+	Workload *Workload      // may be nil
 	Cluster  func() Cluster // its times are valid only in the work phase
 }
 
@@ -85,6 +103,7 @@ type Stage struct {
 type Armed struct {
 	Faults []fault.Fault
 	Survey *fault.Survey // lists the calls of the phase; may be nil
+	Pilot  Pilot         // adds further faults; may be nil
 }
 
 // Aim says what an experiment strikes. It helps to tell the failures of experiments apart.
@@ -110,6 +129,8 @@ type Cluster struct {
 	// that has sent the most messages so far comes first.
 	Kinds [][]string `json:",omitempty"`
 
+	// HasOwnLengths says that a workload has chosen the length of the run, so nothing in the test relies on it.
+	HasOwnLengths bool `json:",omitempty"`
 	// HasListedOperations says that one client sends a short list of operations, each once.
 	HasListedOperations bool
 	// MayStall says that the test expects no takeover.

@@ -34,6 +34,7 @@ type Result struct {
 	System        *System         // what the run has left; nil if it was abandoned
 	IsFinal       bool            // every later run would fail too, by its setup or in its start
 	Replaced      Experiment      // was made in place of Config.Experiment; nil if that run stands
+	WorkBefore    time.Duration   // of the runs that have led to Replaced, if a pilot has begun them
 	ErrorCallHint string          // ends the message if a call of t.Error has failed the run
 	References    References      // zero if the executor makes no reference runs
 	Scenario      Scenario        // zero for other tests
@@ -83,7 +84,7 @@ const knownPrimesSpeedup = 32
 // Work estimates the CPU time of the run. It counts what the run did, so it is the same on every
 // machine.
 func (r *Result) Work() time.Duration {
-	work := time.Duration(r.End.Events+r.EventsInVain)*EventWork + r.FollowWork
+	work := time.Duration(r.End.Events+r.EventsInVain)*EventWork + r.FollowWork + r.WorkBefore
 	if r.System != nil {
 		work += r.System.ProgramWork + r.System.KeyWork/knownPrimesSpeedup
 	}
@@ -126,6 +127,7 @@ type System struct {
 	Reliable   []string               // services whose calls must succeed, unless a script says otherwise
 
 	Survey        *fault.Survey  // nil unless an experiment has made one
+	Pilot         Pilot          // likewise
 	Cluster       func() Cluster // nil in an outline
 	HasColdStarts bool           // faults may strike in a start-up phase
 

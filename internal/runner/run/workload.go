@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/history"
 	"github.com/hmdsefi/faultline/internal/runner/takeover"
 	"github.com/hmdsefi/faultline/kernel"
 )
@@ -33,6 +34,9 @@ type Workload struct {
 	CoreAllowances func() []fault.Allowance
 	// Soaks returns how many outages a search for leaks can ask for, see [Conditions.Soak].
 	Soaks func() int
+
+	// OnReturn calls a function for each call of its clients that has ended.
+	OnReturn func(func(*history.Operation))
 
 	// Unsettled returns what the workload still finds wrong after the faults, or nil.
 	Unsettled func() error

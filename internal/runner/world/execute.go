@@ -75,6 +75,8 @@ func (r Recipe) Execute(deadline time.Time) *Result {
 	}
 	var broken *Result
 	switch {
+	case needsSubstitute(&x.Result):
+		return r.substitute(x, deadline)
 	case x.World == nil || x.SetupErr != nil || x.Failure != nil:
 		return x
 	case e.needsFirstStart():

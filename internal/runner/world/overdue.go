@@ -20,12 +20,16 @@ type overdue struct {
 
 // awaitChecks lets the run go on beyond its end, for as long as a check is at work and the recipe has patience.
 func (e *execution) awaitChecks(result kernel.Result) kernel.Result {
+	patience := e.recipe.Patience
+	if e.Plan.HasPilot() { // its substitute waits
+		patience = 1
+	}
 	for result.Reason == kernel.StopTime {
 		e.noteOverdue()
 		if e.IsBusy == nil || !e.IsBusy() {
 			break
 		}
-		if patience := e.recipe.Patience; patience > 0 && e.overdue.since > 0 && e.sinceQuiet(e.Sim.Now()) >= patience {
+		if patience > 0 && e.overdue.since > 0 && e.sinceQuiet(e.Sim.Now()) >= patience {
 			e.hasGivenUp = true
 			break
 		}

@@ -22,6 +22,7 @@ type periods struct {
 	lookedAt     time.Duration
 	faultChanges uint64
 	hasHadFault  bool
+	isChained    bool          // a fault has belonged to a chain of failovers, see chains.go
 	stirredAt    time.Duration // the last change of any fault, or the last takeover
 	confirmedAt  time.Duration // of the latest write
 	isFailing    bool          // a write has failed since then
@@ -74,6 +75,7 @@ func (t *Traffic) look() {
 	if isFirst || changes != t.faultChanges {
 		t.stirredAt, t.hung = now, nil
 		for _, f := range t.Injector().Active() {
+			t.isChained = t.isChained || run.IsOfChain(f)
 			if t.hasHadFault = true; cluster.IsDiskHang(f) {
 				t.hung = append(t.hung, f.Nodes...)
 			}
@@ -87,6 +89,7 @@ func (t *Traffic) look() {
 	if t.restEnds > 0 && now >= t.restEnds {
 		t.isSilent, t.restEnds = false, 0
 	}
+	t.sendLateBacklog()
 }
 
 func (t *Traffic) currentShape() []bool {
@@ -127,23 +130,23 @@ func (t *Traffic) isAway(server int) bool {
 
 // beginPeriod draws the load of a new period.
 func (t *Traffic) beginPeriod(isFirst bool) {
-	now := t.Now()
+	now, hasFailedOver := t.Now(), t.isChained && t.hasWritten
 	t.period++
 	t.forgiveEvasions()
 	t.began, t.stirredAt, t.hasWritten, t.backlog, t.restEnds = now, now, false, 0, 0
-	t.isFinal = t.faultsLastUntilQuiet()
+	t.isFinal = !t.isChained && t.faultsLastUntilQuiet()
 	for server := range t.Servers {
 		if t.away[server] = t.isAway(server); !t.away[server] {
 			t.missed[server] = 0
 		}
 	}
 	draws := kernel.Seq{Stream: t.Parts.Sim.Again(t.draws), N: t.period << 16}
-	t.isSilent = !isFirst && draws.Below(3) == 0
+	t.isSilent = !isFirst && draws.Below(3) == 0 && !t.isChained
 	if !slices.Contains(t.shape, false) {
 		t.probeAll() // after a crash of all servers, the election comes now
 		return
 	}
-	if isFlapping := t.burstAt > 0 && now < t.burstAt+t.Pace.Takeover; isFlapping {
+	if isFlapping := t.burstAt > 0 && now < t.burstAt+t.Pace.Takeover; isFlapping && !hasFailedOver {
 		return
 	}
 	t.probeAll()
@@ -170,7 +173,8 @@ func (t *Traffic) faultsLastUntilQuiet() bool {
 // keepsLock reports whether the owner of a lock keeps it for now. That is so in half of the periods after the first. An outage
 // that lasts until the quiet phase has no such owner, because searches measure the takeover in it.
 func (t *Traffic) keepsLock() bool {
-	return t.period > 1 && !t.isFinal && t.Parts.Sim.Again(t.draws.Derive("lock")).Below(t.period, 2) == 0
+	isHeldTooLong := t.isChained && t.Now() > t.began+t.Pace.Takeover // the chain waits for a takeover
+	return t.period > 1 && !t.isFinal && !isHeldTooLong && t.Parts.Sim.Again(t.draws.Derive("lock")).Below(t.period, 2) == 0
 }
 
 // probeAll gives each probing client a round.
@@ -211,7 +215,11 @@ func (t *Traffic) noteWrite(write ops.Operation, r client.Result) {
 		return
 	}
 	t.hasWritten, t.stirredAt = true, t.Now()
-	t.bursts[at] += t.backlog
+	if t.isChained {
+		t.noteTakeover(at)
+	} else {
+		t.bursts[at] += t.backlog
+	}
 	t.probeAll()
 	if t.period == 1 || slices.Contains(t.away, true) && t.burstAt == t.began {
 		t.onceAt = append(t.onceAt, t.Names[at])
@@ -273,6 +281,14 @@ func (k Ticker) sinceChange() int64 { return int64((k.t.Now() - k.t.stirredAt) /
 // OneIn returns 1 at one of that many ticks on average, and 0 at the others.
 func (k Ticker) OneIn(ticks int64) int {
 	if k.t.Parts.Sim.Again(k.draws).Below(uint64(k.t.Now()/k.t.Pace.Tick), uint64(ticks)) == 0 {
+		return 1
+	}
+	return 0
+}
+
+// Every returns 1 at one of that many ticks, and 0 at the others.
+func (k Ticker) Every(ticks int64) int {
+	if int64(k.t.Now()/k.t.Pace.Tick)%ticks == 0 {
 		return 1
 	}
 	return 0

@@ -26,7 +26,12 @@ func (t *Traffic) stayingRole(server int) Role {
 	node := t.Names[server]
 	ticks := t.NewTicker(node)
 	return Role{
-		Demand: func() int { return ticks.roundsSlowedBy(t.slowdownAt(server)) },
+		Demand: func() int {
+			if t.isResting() && !t.away[server] {
+				return 0
+			}
+			return ticks.roundsSlowedBy(t.slowdownAt(server))
+		},
 		Plan: func(r Round) Task {
 			op := t.drawWorkload(r).Random(r)
 			if r.IntN(4) == 3 && t.freshest != nil {
@@ -46,6 +51,9 @@ func (t *Traffic) roamingRole() Role {
 		Demand: func() int {
 			if isLost || !t.hasWritten {
 				return ticks.OneIn(FullSpeed)
+			}
+			if t.isResting() { // a chain waits for writes
+				return ticks.Every(restingTicks)
 			}
 			return ticks.Rounds()
 		},
@@ -106,12 +114,12 @@ func (t *Traffic) burstRole(server int) Role {
 
 // Overwriter is a workload whose writes replace earlier ones, and so hide their loss.
 type Overwriter interface {
-	// WriteOnce returns a write that nothing ever replaces.
+	// WriteOnce returns a write that nothing ever replaces, with its read.
 	WriteOnce(id string) ops.Operation
 }
 
 // mostWrittenOnce limits those writes, because each server is asked for each of them in the end.
-const mostWrittenOnce = 16
+const mostWrittenOnce, mostWrittenOnceInChain = 16, 48
 
 // addOnceWriter adds the client that makes such writes. It does so at first, and on each side of an outage when that begins.
 func (t *Traffic) addOnceWriter() {
@@ -119,16 +127,24 @@ func (t *Traffic) addOnceWriter() {
 	if i < 0 {
 		return
 	}
-	left := mostWrittenOnce
 	t.AddRole("client-once", Role{
-		Demand: func() int { return min(len(t.onceAt), left) },
+		Demand: func() int {
+			if t.isChained {
+				return min(len(t.onceAt), mostWrittenOnceInChain-len(t.writtenOnce)) + t.rereadsOwed
+			}
+			return min(len(t.onceAt), mostWrittenOnce-len(t.writtenOnce))
+		},
 		Plan: func(r Round) Task {
+			if take(&t.rereadsOwed) > 0 {
+				return t.reread()
+			}
 			node := t.Accepting()
 			if len(t.onceAt) > 0 {
 				node, t.onceAt = t.onceAt[0], t.onceAt[1:]
 			}
-			left--
-			return CallAt(t.Workloads[i].(Overwriter).WriteOnce(r.ID), node)
+			op := t.Workloads[i].(Overwriter).WriteOnce(r.ID)
+			t.writtenOnce = append(t.writtenOnce, op)
+			return CallAt(op, node)
 		},
 	})
 }

@@ -43,11 +43,13 @@ type Traffic struct {
 	Config
 	periods
 	standings
+	chained
 
-	freshest   *ops.Operation // the read that shows the latest confirmed write; may be nil
-	unsure     []*ops.Sent    // the writes that wait for their first repeat after an unknown outcome
-	largeBytes map[string]int // of the large values that were written, by workload
-	isChanged  bool           // an administrative change of the members has not been undone
+	freshest    *ops.Operation  // the read that shows the latest confirmed write; may be nil
+	writtenOnce []ops.Operation // the writes that nothing replaces
+	unsure      []*ops.Sent     // the writes that wait for their first repeat after an unknown outcome
+	largeBytes  map[string]int  // of the large values that were written, by workload
+	isChanged   bool            // an administrative change of the members has not been undone
 }
 
 // Add adds the clients to a run.

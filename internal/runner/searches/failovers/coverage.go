@@ -62,12 +62,8 @@ func (c *coverage) list(cases []Case) {
 	}
 }
 
-// add counts the run of a case. o is nil if the run has not ended.
-func (c *coverage) add(one Case, o *Observation, failed bool) {
-	c.count(failed)
-	if o == nil || !o.Fired {
-		return
-	}
+// add counts a case whose faults have fired.
+func (c *coverage) add(one Case, o *Observation) {
 	switch {
 	case one.IsProbe:
 		c.addProbe(one, o)

@@ -38,7 +38,8 @@ func TestNoWarningIfNoTakeoverIsExpected(t *testing.T) {
 func TestFailedProbeIsInTheSummary(t *testing.T) {
 	var c coverage
 	c.addBase(&Observation{Takedowns: []Takedown{{Victim: "n1"}}}, false)
-	c.add(Case{Victim: "n1", IsProbe: true, Run: Run{Outages: []Outage{{}}}}, &Observation{Fired: true}, true)
+	c.count(true)
+	c.add(Case{Victim: "n1", IsProbe: true, Run: Run{Outages: []Outage{{}}}}, &Observation{Fired: true})
 	if got := c.result(); !strings.HasSuffix(got, "2 runs, 1 failed") {
 		t.Errorf("the summary says %q", got)
 	}

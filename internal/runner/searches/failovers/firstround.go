@@ -17,7 +17,7 @@ func (t *Table) withFirstRound(cases []Case) []Case {
 	for _, kind := range t.kinds() {
 		order := t.victims()
 		victim := order[slices.IndexFunc(order, func(server int) bool { return slices.Contains(kind, server) })]
-		ofKinds = append(ofKinds, slices.Concat(t.oneForEachWay(cases, victim), t.coreCases(cases, victim), t.startCases(victim)))
+		ofKinds = append(ofKinds, slices.Concat(t.oneForEachWay(cases, victim), t.leadingCase(cases, victim), t.coreCases(cases, victim), t.startCases(victim)))
 	}
 	first := interleave(ofKinds...)
 	slices.SortStableFunc(first, func(a, b Case) int { return cmp.Compare(isLong(a), isLong(b)) })
@@ -89,6 +89,18 @@ func (t *Table) coreCases(cases []Case, victim int) (picked []Case) {
 	return picked
 }
 
+// leadingCase lets a victim fall far behind, and then lead again. Only then do clients see what it has made of its catch-up.
+func (t *Table) leadingCase(cases []Case, victim int) []Case {
+	i := slices.IndexFunc(cases, func(c Case) bool {
+		s := c.Situation
+		return c.Victim == t.servers[victim] && s.Takedown == "cut" && s.Length == UntilMovedOn && s.FollowUp == VictimLeads
+	})
+	if i < 0 {
+		return nil
+	}
+	return cases[i : i+1]
+}
+
 // quickRestart is how long a server is down after a crash in its first start.
 const quickRestart = 100 * time.Millisecond
 
@@ -102,7 +114,7 @@ func (t *Table) startCases(victim int) (cases []Case) {
 		kind    fault.Kind
 		trigger Trigger
 	}{{fault.Kill, beforeSync}, {fault.PowerLoss, afterSend}} {
-		d, isAllowed := t.firstAllowed(victim, []fault.Kind{crash.kind})
+		d, isAllowed := firstAllowed(t.takedowns, t.servers[victim], []fault.Kind{crash.kind})
 		if !isAllowed {
 			continue
 		}

@@ -16,7 +16,7 @@ func (t *Table) followUp(followUp FollowUp, first Outage, variant int, limit tim
 	// Nothing shows how long a catch-up takes. The delays double, up to half of a takeover.
 	inCatchUp := heal + takeover>>(1+variant%6)
 	add := func(victim int, at, lasts time.Duration, kinds ...fault.Kind) bool {
-		d, ok := t.firstAllowed(victim, kinds)
+		d, ok := firstAllowed(t.takedowns, t.servers[victim], kinds)
 		if ok = ok && at+lasts < limit; ok {
 			later = append(later, Outage{Takedown: d.Name, Victim: victim, At: at.Truncate(time.Microsecond), For: fit(d, lasts)})
 		}
@@ -67,10 +67,9 @@ func (t *Table) slowestTakeover() time.Duration {
 }
 
 // firstAllowed returns a takedown of the first of these kinds that the rules allow for a server.
-func (t *Table) firstAllowed(victim int, kinds []fault.Kind) (d Takedown, ok bool) {
-	allowed := t.takedownsOf(victim)
+func firstAllowed(allowed []Takedown, victim string, kinds []fault.Kind) (d Takedown, ok bool) {
 	for _, kind := range kinds {
-		if i := slices.IndexFunc(allowed, func(d Takedown) bool { return d.kind() == kind && d.isPlain() }); i >= 0 {
+		if i := slices.IndexFunc(allowed, func(d Takedown) bool { return d.Victim == victim && d.kind() == kind && d.isPlain() }); i >= 0 {
 			return allowed[i], true
 		}
 	}

@@ -26,6 +26,9 @@ type Observation struct {
 	// These fields are what [takeover.Measure] says of the first outage. They are zero if it has waited for a trigger.
 	Takeover  time.Duration
 	IsStalled bool
+
+	// Played is for a chain. It says for each link that is over whether its moment has come.
+	Played []bool `json:",omitempty"`
 }
 
 // OperationTime says when an operation has run.

@@ -4,12 +4,13 @@
 // The search observes its lengths. A run without faults shows when clients work. A probe then keeps a server away, and
 // shows how long the others need to take over. The other runs repeat the seed up to their first fault, so the same
 // server leads then. From there on they draw from a seed of their own.
+//
+// With a workload, a [Chain] plays several cases in one run.
 package failovers
 
 import (
 	"fmt"
 	"regexp"
-	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -92,11 +93,7 @@ var validName = sync.OnceValue(func() *regexp.Regexp {
 // parse returns the run that has a name, or nil.
 func parse(name string) run.Experiment {
 	if !validName().MatchString(name) {
-		return nil
-	}
-	number := func(text string) int64 {
-		n, _ := strconv.ParseInt(text, 10, 64) // the expression has checked the digits
-		return n
+		return parseChain(name)
 	}
 	parts := strings.Split(strings.TrimPrefix(name, namePrefix), "_")
 	head, aimsAtHeal := strings.CutSuffix(parts[0], aimSuffix)

@@ -58,7 +58,8 @@ type strategy struct {
 	needsBase   bool   // the run without faults comes next
 	isProbing   bool
 	hasPrograms bool
-	queue       []Case
+	queue       []job
+	chainLength int    // the most cases of a chain
 	order       uint64 // of the next run
 
 	round  search.Round       // of the batch's probes; the cases of the first batch have their own
@@ -76,7 +77,10 @@ func newStrategy(settings search.Settings, first int) search.Foreseeing {
 	}
 	s := &strategy{seeds: settings.Seed, only: settings.Batch, seed: first, needsBase: true}
 	s.round, s.queued = search.FirstRound, map[Situation]bool{}
-	s.coverage.isTimed = settings.For > 0
+	s.coverage.isTimed, s.chainLength = settings.For > 0, longestChain
+	if settings.FixedSeeds && settings.For == 0 && s.only == nil { // the test has asked for a number of runs, and not for longer ones
+		s.chainLength = 1
+	}
 	if s.only != nil {
 		s.seed, s.order = *s.only, uint64(*s.only)*ordersPerBatch
 	}
@@ -97,7 +101,7 @@ func (s *strategy) Next(time.Duration) *search.Run {
 		s.seed, s.needsBase, s.round = s.seed+1, true, max(s.round, search.LaterRound)
 	}
 	if s.needsBase {
-		return s.runOf(Run{}, s.preparingRound())
+		return s.runOf(&Run{}, s.preparingRound())
 	}
 	return s.Ahead(0)
 }
@@ -106,8 +110,9 @@ func (s *strategy) Next(time.Duration) *search.Run {
 func (s *strategy) queueCases() {
 	all := s.table.Cases()
 	s.coverage.list(all)
-	for _, c := range all {
-		if slices.ContainsFunc(s.early, c.isLike) {
+	for _, c := range s.early {
+		c.Situation.Rank = s.table.rankOf(c.Victim)
+		if _, isListed := s.coverage.tried[c.Situation]; isListed {
 			s.queued[c.Situation], s.coverage.tried[c.Situation] = true, true
 		}
 	}
@@ -117,19 +122,21 @@ func (s *strategy) queueCases() {
 	for _, c := range cases {
 		s.queued[c.Situation] = true
 	}
-	s.queue, s.isProbing, s.probed = s.withReorderings(s.table, cases), false, s.table
+	s.queue, s.isProbing, s.probed = s.jobsOf(s.table, cases), false, s.table
 }
 
-// withReorderings adds runs that try other orders of goroutines, if the system has ordinary programs.
-func (s *strategy) withReorderings(t *Table, cases []Case) (all []Case) {
+// jobsOf returns the runs for some cases. It adds cases that try other orders of goroutines, if the system has ordinary programs.
+func (s *strategy) jobsOf(t *Table, cases []Case) []job {
+	var all []Case
 	reorderings := t.Reorderings()
 	for i, c := range cases {
+		c.IsFirst = c.IsFirst && s.round == search.FirstRound
 		all = append(all, c)
-		if s.hasPrograms && len(reorderings) > 0 && s.roundOf(c) != search.FirstRound && i%casesPerReordering == 0 {
+		if s.hasPrograms && len(reorderings) > 0 && !c.IsFirst && i%casesPerReordering == 0 {
 			all = append(all, reorderings[i/casesPerReordering%len(reorderings)])
 		}
 	}
-	return all
+	return t.jobsOf(all, s.chainLength)
 }
 
 // unqueued returns those of some cases that this pass through the table has yet to queue.
@@ -155,10 +162,17 @@ func (s *strategy) partOf(all []Case) []Case {
 	return cases[:min(len(cases), size)]
 }
 
-func (s *strategy) batchSize() int { return casesPerProbe * (1 + len(s.table.Probes())) }
+// batchSize returns how many cases a batch has. A case in a chain costs half as much.
+func (s *strategy) batchSize() int {
+	size := casesPerProbe * (1 + len(s.table.Probes()))
+	if s.chainLength > 1 && slices.ContainsFunc(s.table.takedowns, s.table.isLinkable) {
+		return 2 * size
+	}
+	return size
+}
 
-func (s *strategy) roundOf(c Case) search.Round {
-	switch {
+func (s *strategy) roundOf(j job) search.Round {
+	switch c := j.cases[0]; {
 	case c.IsProbe:
 		return s.preparingRound()
 	case c.IsEarly && s.round == search.FirstRound:
@@ -177,8 +191,8 @@ func (s *strategy) preparingRound() search.Round {
 	return s.round
 }
 
-func (s *strategy) runOf(r Run, round search.Round) *search.Run {
-	proposed := search.RunOf(s.seeds(s.seed).Seed, &r)
+func (s *strategy) runOf(e run.Experiment, round search.Round) *search.Run {
+	proposed := search.RunOf(s.seeds(s.seed).Seed, e)
 	proposed.Round = round
 	return proposed
 }
@@ -186,36 +200,76 @@ func (s *strategy) runOf(r Run, round search.Round) *search.Run {
 func (s *strategy) Waiting() int { return len(s.queue) }
 
 func (s *strategy) Ahead(n int) *search.Run {
-	r := s.queue[n].Run
-	r.Order = s.order + uint64(n)
-	return s.runOf(r, s.roundOf(s.queue[n]))
+	j, order := s.queue[n], s.order+uint64(n)
+	if j.chain != nil {
+		return s.runOf(j.chain.with(order, j.chain.Links...), s.roundOf(j))
+	}
+	r := j.cases[0].Run
+	r.Order = order
+	return s.runOf(&r, s.roundOf(j))
 }
 
 func (s *strategy) Learn(o *search.Outcome) {
 	s.order++
 	seen := search.Observed[Observation](o)
 	s.coverage.hasAccepted = s.coverage.hasAccepted || o.IsAccepted
-	if s.needsBase || s.queue[0].IsProbe {
+	if s.needsBase || s.queue[0].cases[0].IsProbe {
 		s.costs.preparing += o.Work
 	}
 	if s.needsBase {
 		s.learnBase(seen, o)
 		return
 	}
-	c := s.queue[0]
+	j := s.queue[0]
 	s.queue = s.queue[1:]
-	s.coverage.add(c, seen, o.Failed && !o.IsAccepted)
-	s.costs.add(s.table, c, o.Work)
+	s.coverage.count(o.Failed && !o.IsAccepted)
+	s.costs.add(s.table, j, o.Work)
+	if j.chain != nil {
+		s.learnChain(j.cases, seen, o.Failed)
+	} else {
+		s.learnCase(j.cases[0], seen, o.Failed)
+	}
+}
+
+// learnChain takes a chain. Each case that it has not played gets another run. A failure may have hidden a second one, so
+// all cases of a failed chain then run alone, and later chains are shorter.
+func (s *strategy) learnChain(cases []Case, seen *Observation, hasFailed bool) {
+	var again []Case
+	for i, c := range cases {
+		isOver := seen != nil && i < len(seen.Played)
+		switch {
+		case isOver && seen.Played[i] && !hasFailed, len(cases) == 1 && seen != nil && (hasFailed || !isOver):
+			s.coverage.add(c, seen)
+		case len(cases) > 1:
+			c.IsAlone = hasFailed || isOver || i == 0
+			again = append(again, c)
+		}
+	}
+	if hasFailed && len(cases) > 1 {
+		s.chainLength = max(len(cases)/2, 1)
+	}
+	last := len(s.queue) - 1
+	if last >= 0 && !s.queue[last].cases[0].IsFirst && len(s.queue[last].cases) < s.chainLength { // it has room
+		s.queue, again = s.queue[:last], slices.Concat(s.queue[last].cases, again)
+	}
+	s.queue = append(s.queue, s.table.jobsOf(again, s.chainLength)...)
+}
+
+// learnCase takes a run with one case.
+func (s *strategy) learnCase(c Case, seen *Observation, hasFailed bool) {
+	if seen != nil && seen.Fired {
+		s.coverage.add(c, seen)
+	}
 	switch {
 	case c.IsEarly && (seen == nil || !seen.Fired):
 		s.early = slices.DeleteFunc(s.early, c.isLike)
 	case seen == nil: // the run has hung
 	case c.IsProbe:
 		s.learnProbe(c, seen)
-	case c.Situation.Moment == AtSync && !seen.Fired && !o.Failed:
+	case c.Situation.Moment == AtSync && !seen.Fired && !hasFailed:
 		// This server may keep nothing on a disk. The next pass tries again.
-		s.queue = slices.DeleteFunc(s.queue, func(later Case) bool {
-			return later.Victim == c.Victim && later.Situation.Moment == AtSync
+		s.queue = slices.DeleteFunc(s.queue, func(later job) bool {
+			return later.chain == nil && later.cases[0].Victim == c.Victim && later.cases[0].Situation.Moment == AtSync
 		})
 	}
 }
@@ -242,7 +296,7 @@ func (s *strategy) queueEarly(cases ...Case) {
 	for i := range cases {
 		cases[i].IsFirst, cases[i].IsEarly = true, true
 	}
-	s.queue, s.early = slices.Concat(cases, s.queue), append(s.early, cases...)
+	s.queue, s.early = slices.Concat(s.table.jobsOf(cases, 1), s.queue), append(s.early, cases...)
 }
 
 // learnBase takes a run without faults. If it has failed, the batch begins again with the next seed. So it does if a workload has
@@ -254,7 +308,7 @@ func (s *strategy) learnBase(seen *Observation, o *search.Outcome) {
 		return
 	}
 	s.table, s.needsBase, s.isProbing, s.useless = NewTable(seen), false, true, 0
-	s.queue, s.hasPrograms = s.table.Probes(), seen.HasPrograms
+	s.table.Turn, s.queue, s.hasPrograms = s.seed, s.table.jobsOf(s.table.Probes(), 1), seen.HasPrograms
 	s.costs.addBase(s.table, o.Work)
 }
 
@@ -275,8 +329,8 @@ func (s *strategy) leave(left *search.Rounds) {
 	}
 	table := cmp.Or(s.probed, s.table) // without its probes, a table has many more lengths
 	later := s.unqueued(table.Cases())
-	for _, c := range slices.Concat(s.queue, s.withReorderings(table, later)) {
-		left.Leave(s.roundOf(c) <= search.FirstRound, s.costs.of(table, c))
+	for _, j := range slices.Concat(s.queue, s.jobsOf(table, later)) {
+		left.Leave(s.roundOf(j) <= search.FirstRound, s.costs.of(table, j))
 	}
 	for range len(later) / s.batchSize() {
 		left.Leave(false, s.costs.preparing/time.Duration(s.costs.batches))

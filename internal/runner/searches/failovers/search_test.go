@@ -13,9 +13,15 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/search"
 )
 
+// withShards makes each server a victim of its own, so that the table takes several batches.
+func withShards(system run.Cluster) run.Cluster {
+	system.ShardTakeover = time.Second
+	return system
+}
+
 // TestBatchesCoverTheTable: processes that know nothing of each other go through the table as one process would.
 func TestBatchesCoverTheTable(t *testing.T) {
-	system := cluster(0)
+	system := withShards(cluster(0))
 	seen := &Observation{Cluster: &system, Takedowns: takedownsIn(system.Allowed, ways), Fired: true, Takeover: time.Second}
 	tried, names, all := map[Situation]bool{}, map[string]bool{}, 1
 	for batch := 0; batch*casesPerProbe*4 < all; batch++ {
@@ -41,7 +47,7 @@ func TestBatchesCoverTheTable(t *testing.T) {
 }
 
 func TestCostlySeedGetsFewerCases(t *testing.T) {
-	system := cluster(0)
+	system := withShards(cluster(0))
 	seen := search.Observation{Value: &Observation{Cluster: &system, Takedowns: takedownsIn(system.Allowed, ways), Fired: true, Takeover: time.Second}}
 	s := newStrategy(search.Settings{Seed: func(i int) artifact.Run { return artifact.Run{Seed: uint64(i)} }}, 0).(*strategy)
 	work := []time.Duration{time.Second, 4 * time.Second, time.Second}
@@ -57,7 +63,7 @@ func TestCostlySeedGetsFewerCases(t *testing.T) {
 
 // TestRunsLeftOnlyFall also asks in the middle of a later batch's probes, when its table knows no takeover yet.
 func TestRunsLeftOnlyFall(t *testing.T) {
-	system := cluster(0)
+	system := withShards(cluster(0))
 	seen := search.Observation{Value: &Observation{Cluster: &system, Takedowns: takedownsIn(system.Allowed, ways), Fired: true, Takeover: time.Second}}
 	s := newStrategy(search.Settings{Seed: func(i int) artifact.Run { return artifact.Run{Seed: uint64(i)} }}, 0).(*strategy)
 	before := math.MaxInt

@@ -3,6 +3,7 @@ package failovers
 // Situation is one combination of the table's choices. It means the same for every seed.
 type Situation struct {
 	// Rank stands for the victim. The server that clients miss for longest has the rank 0, such as a leader.
+	// Equal followers have one rank.
 	Rank     int
 	Takedown string
 	Moment   Moment
@@ -50,15 +51,26 @@ const (
 	OtherInTakeover  FollowUp = "a fault on another server during the takeover"
 	FurtherFailovers FollowUp = "further failovers"
 	NeededInCore     FollowUp = "a core that needs the victim"
+
+	VictimLeads FollowUp = "a quorum that needs the victim, and then its lead"
+	Comeback    FollowUp = "the victim's return to servers that have restarted"
+	InElection  FollowUp = "a fault in the middle of the election"
+	Rivals      FollowUp = "several candidates at once"
 )
+
+// needsPilot reports whether the faults of a follow-up depend on what the system does, so that only a [Chain] can have them.
+func (f FollowUp) needsPilot() bool {
+	return f == VictimLeads || f == Comeback || f == InElection || f == Rivals
+}
 
 // Case is a situation with its run for one seed.
 type Case struct {
 	Situation Situation
 	Victim    string
-	Run       Run
+	Run       Run  // lacks a follow-up that needs a pilot
 	IsProbe   bool // its situation has no rank yet
 	IsFirst   bool // it belongs to the first round
+	IsAlone   bool // a chain has not played it, or has failed
 	IsEarly   bool // it runs before the last probe, so its rank may still change
 }
 

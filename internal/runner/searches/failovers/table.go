@@ -12,6 +12,9 @@ import (
 
 // Table makes the cases for one seed.
 type Table struct {
+	// Turn says which of some equal followers gets which takedown.
+	Turn int
+
 	cluster   run.Cluster
 	takedowns []Takedown
 	servers   []string
@@ -52,9 +55,16 @@ func (t *Table) Probes() (cases []Case) {
 }
 
 // kinds returns the positions of the servers, divided and sorted as in [run.Cluster.Kinds].
-func (t *Table) kinds() (kinds [][]int) {
-	left := slices.Clone(t.servers)
-	for _, names := range append(slices.Clone(t.cluster.Kinds), t.servers) {
+func (t *Table) kinds() [][]int { return kindsOf(t.servers, t.cluster.Kinds) }
+
+func (t *Table) kindOf(victim int) []int {
+	kinds := t.kinds()
+	return kinds[slices.IndexFunc(kinds, func(kind []int) bool { return slices.Contains(kind, victim) })]
+}
+
+func kindsOf(servers []string, named [][]string) (kinds [][]int) {
+	left := slices.Clone(servers)
+	for _, names := range append(slices.Clone(named), servers) {
 		var kind []int
 		for _, name := range names {
 			if i := slices.Index(left, name); i >= 0 {
@@ -86,8 +96,11 @@ func (t *Table) untilQuiet(d Takedown, moment Moment) Case {
 }
 
 func (t *Table) situation(d Takedown, moment Moment, length Length, followUp FollowUp) Situation {
-	rank := slices.Index(t.victims(), slices.Index(t.servers, d.Victim))
-	return Situation{Rank: rank, Takedown: d.Name, Moment: moment, Length: length, FollowUp: followUp}
+	return Situation{Rank: t.rankOf(d.Victim), Takedown: d.Name, Moment: moment, Length: length, FollowUp: followUp}
+}
+
+func (t *Table) rankOf(victim string) int {
+	return slices.IndexFunc(t.classes(), func(class []int) bool { return slices.Contains(class, slices.Index(t.servers, victim)) })
 }
 
 // LearnProbe takes what a probe has shown.
@@ -143,6 +156,48 @@ func (t *Table) victims() []int {
 	return order
 }
 
+// classes returns the victims in their order, and joins the equal followers of each kind. With shards, any server may lead one.
+func (t *Table) classes() (classes [][]int) {
+	followers := map[int]int{} // the position of their class, by the busiest server of their kind
+	for _, victim := range t.victims() {
+		kind := t.kindOf(victim)
+		i, isFollower := followers[kind[0]]
+		switch {
+		case !isFollower || t.hasShards():
+			followers[kind[0]] = -1
+		case i >= 0 && t.areEqual(classes[i][0], victim):
+			classes[i] = append(classes[i], victim)
+			continue
+		default:
+			followers[kind[0]] = len(classes)
+		}
+		classes = append(classes, []int{victim})
+	}
+	return classes
+}
+
+// areEqual reports whether clients miss two servers for about as long.
+func (t *Table) areEqual(a, b int) bool {
+	shorter, longer := min(t.takeovers[a], t.takeovers[b]), max(t.takeovers[a], t.takeovers[b])
+	return !t.isStalled[a] && !t.isStalled[b] && shorter > 0 && longer <= 2*(shorter+t.cluster.ClientPause)
+}
+
+// takedownsOfClass returns what may happen to some equal servers. They take turns, also from one seed to the next.
+func (t *Table) takedownsOfClass(class []int) (list []Takedown) {
+	for _, server := range class {
+		for _, d := range t.takedownsOf(server) {
+			if slices.ContainsFunc(list, func(other Takedown) bool { return other.Name == d.Name }) {
+				continue
+			}
+			if i := indexOf(t.takedowns, d.Name, t.servers[class[(len(list)+t.Turn)%len(class)]]); i >= 0 {
+				d = t.takedowns[i]
+			}
+			list = append(list, d)
+		}
+	}
+	return list
+}
+
 // takedownsOf returns what may happen to a server.
 func (t *Table) takedownsOf(victim int) []Takedown {
 	return slices.DeleteFunc(slices.Clone(t.takedowns), func(d Takedown) bool { return d.Victim != t.servers[victim] })
@@ -156,9 +211,9 @@ func (t *Table) Cases() []Case { return t.withFirstRound(t.mixedCases()) }
 // The first victim gets as many runs as the other victims together. With shards, any server may lead one, so all get as many.
 func (t *Table) mixedCases() []Case {
 	var lists [][]Case
-	for rank, victim := range t.victims() {
+	for rank, class := range t.classes() {
 		var ofTakedowns [][]Case
-		for i, d := range t.takedownsOf(victim) {
+		for i, d := range t.takedownsOfClass(class) {
 			if rank == 0 || !d.hitsAll() {
 				ofTakedowns = append(ofTakedowns, t.casesOf(d, i))
 			}
@@ -183,7 +238,10 @@ func (t *Table) casesOf(d Takedown, offset int) []Case {
 	}
 	moments := []Moment{AfterResponse, AtMessage, WhileIdle, AtSync}
 	followUps := []FollowUp{VictimInCatchUp, FurtherFailovers, OtherInCatchUp, OtherInTakeover}
-	var heals, others []Case
+	if t.isLinkable(d) {
+		followUps[1] = VictimLeads
+	}
+	var heals, others, piloted []Case
 	lengths := t.lengths(d)
 	for operation := range t.moments {
 		for i := range moments {
@@ -197,9 +255,16 @@ func (t *Table) casesOf(d Takedown, offset int) []Case {
 			}
 		}
 	}
+	for _, followUp := range t.pilotedFollowUps(d) {
+		piloted = t.appendCase(piloted, d, t.situation(d, AfterResponse, lengths[0].name, followUp), offset, lengths[0].lasts)
+	}
 	last := lengths[len(lengths)-1]
-	others = slices.Concat(t.appendCase(nil, d, t.situation(d, AfterResponse, last.name, NeededInCore), offset, last.lasts), others)
-	return slices.Insert(interleave(heals, others), min(2, len(heals)), t.untilQuiet(d, WhileIdle))
+	inCore := t.appendCase(nil, d, t.situation(d, AfterResponse, last.name, NeededInCore), offset, last.lasts)
+	if t.isLinkable(d) { // the cases with runs of their own cost most, and are like those of the first round
+		cases := interleave(piloted, others, heals)
+		return slices.Insert(cases, len(cases)/2, append(inCore, t.untilQuiet(d, WhileIdle))...)
+	}
+	return slices.Insert(interleave(heals, slices.Concat(inCore, others)), min(2, len(heals)), t.untilQuiet(d, WhileIdle))
 }
 
 // coreCase returns the case whose only fault keeps a server outside of the core.
@@ -320,7 +385,7 @@ func (t *Table) appendCase(cases []Case, d Takedown, situation Situation, operat
 		limit += first.For
 	}
 	later := t.followUp(situation.FollowUp, first, operation, limit)
-	if len(later) == 0 && situation.FollowUp != Heal {
+	if len(later) == 0 && situation.FollowUp != Heal && !situation.FollowUp.needsPilot() {
 		return cases
 	}
 	r := t.run(append([]Outage{first}, later...)...)

@@ -31,18 +31,21 @@ func (p *Plan) MayDrawHang() bool { return p.rules.Only(fault.HoldCall).HasLongO
 // Survey returns the survey of the run, or nil.
 func (p *Plan) Survey() *fault.Survey { return p.survey }
 
+// HasPilot reports whether a [run.Pilot] chooses the faults.
+func (p *Plan) HasPilot() bool { return p.pilot != nil }
+
 // EndSurvey leaves later calls out of the survey, if there is one.
 func (p *Plan) EndSurvey() { p.survey.End() }
 
 // armExperiment returns the faults that the experiment has in a phase.
 func (p *Plan) armExperiment(phase run.Phase, rules fault.Rules) ([]fault.Fault, error) {
 	p.survey.End()
-	stage := run.Stage{Phase: phase, Injector: p.injector, Rules: rules, Reliable: p.services.Reliable(), Cluster: p.cluster}
+	stage := run.Stage{Phase: phase, Injector: p.injector, Rules: rules, Reliable: p.services.Reliable(), Workload: p.Workload, Cluster: p.cluster}
 	armed, err := p.Experiment.Arm(stage)
 	for _, replicas := range p.Kinds() {
 		armed.Survey.TreatAsEqual(replicas)
 	}
-	p.survey = cmp.Or(armed.Survey, p.survey)
+	p.survey, p.pilot = cmp.Or(armed.Survey, p.survey), armed.Pilot
 	return armed.Faults, err
 }
 
@@ -81,6 +84,7 @@ func (p *Plan) cluster() run.Cluster {
 		Unrestricted: p.Unrestricted,
 		Kinds:        p.machines.ByTraffic(p.Kinds()),
 
+		HasOwnLengths:       p.HasOwnLengths,
 		HasListedOperations: p.HasListedOperations,
 	}
 	switch {

@@ -84,6 +84,7 @@ type Plan struct {
 	scriptIDs   []string      // see ScriptIDs
 	intensities []fault.Intensity
 	survey      *fault.Survey // nil unless the experiment has made one
+	pilot       run.Pilot     // likewise
 	shift       time.Duration // how much later start-up has ended than the options or the schedule assume
 	leftOut     time.Duration // is [run.Cluster.LeftOut]
 }
@@ -187,7 +188,7 @@ func (p *Plan) Arm() error {
 	if err != nil {
 		return err
 	}
-	budget := (p.Replay == nil || p.Reseed.Salt != 0 || p.FaultsOnly) && !p.Unrestricted
+	budget := (p.Replay == nil || p.Reseed.Salt != 0 || p.FaultsOnly) && !p.Unrestricted && !p.Conditions.HasOwnBudget
 	return p.arm(faults, fault.Options{Quiet: p.Quiet, End: p.End, Script: script, Budget: budget, SparesStopped: p.Conditions.SparesStopped})
 }
 

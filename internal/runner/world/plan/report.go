@@ -13,7 +13,7 @@ import (
 
 // Report adds the plan to what a run has left.
 func (p *Plan) Report(s *run.System) {
-	s.Rules, s.Survey, s.Cluster = p.rules, p.survey, p.cluster
+	s.Rules, s.Survey, s.Pilot, s.Cluster = p.rules, p.survey, p.pilot, p.cluster
 	if s.Workload = p.Workload; p.Workload != nil {
 		s.Tally.LastingCalls = p.Workload.LastingCalls
 	}

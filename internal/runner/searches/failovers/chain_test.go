@@ -1,0 +1,105 @@
+package failovers
+
+import (
+	"reflect"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/search"
+)
+
+// workloadCluster returns three servers whose runs may grow.
+func workloadCluster() run.Cluster {
+	system := cluster(0)
+	long := system.Allowed[1]
+	long.IsLong, long.For = true, fault.Span{Min: time.Minute, Max: 3 * time.Minute}
+	system.Allowed, system.HasOwnLengths = append(system.Allowed, long), true
+	return system
+}
+
+// playTable makes one pass through the table. answer says what becomes of each chain. It returns the experiments.
+func playTable(t *testing.T, settings search.Settings, answer func(*Chain) (played []bool, hasFailed bool)) (made []run.Experiment) {
+	t.Helper()
+	system := workloadCluster()
+	settings.Seed = func(i int) artifact.Run { return artifact.Run{Seed: uint64(i)} }
+	s := newStrategy(settings, 0).(*strategy)
+	for r := s.Next(0); r.Round != search.Repetition; r = s.Next(0) {
+		seen, o := &Observation{Cluster: &system, Takedowns: takedownsIn(system.Allowed, ways), Fired: true, Takeover: 100 * ms}, &search.Outcome{}
+		switch e := r.Experiment.(type) {
+		case *Chain:
+			seen.Played, o.Failed = answer(e)
+		case *Run:
+			if len(e.Outages) > 0 && e.Outages[0].Victim == 0 {
+				seen.Takeover = time.Second
+			}
+		}
+		o.Observation.Value, made = seen, append(made, r.Experiment)
+		if s.Learn(o); len(made) > 1000 {
+			t.Fatal("the pass does not end")
+		}
+	}
+	if tried, all := s.coverage.counts(anySituation); tried != all {
+		t.Errorf("%d of %d situations were tried", tried, all)
+	}
+	return made
+}
+
+func playsAll(c *Chain) ([]bool, bool) { return slices.Repeat([]bool{true}, len(c.Links)), false }
+
+func mostLinks(made []run.Experiment) (most int) {
+	for _, e := range made {
+		if c, ok := e.(*Chain); ok {
+			most = max(most, len(c.Links))
+		}
+	}
+	return most
+}
+
+func TestChainsReplayByTheirNames(t *testing.T) {
+	made := playTable(t, search.Settings{}, playsAll)
+	for _, e := range made {
+		if parsed := parse(e.Name()); !reflect.DeepEqual(parsed, e) {
+			t.Errorf("%s is read as %+v, want %+v", e.Name(), parsed, e)
+		}
+	}
+	if most := mostLinks(made); most != longestChain {
+		t.Errorf("the longest chain has %d links, want %d", most, longestChain)
+	}
+	for _, name := range []string{"chain.1.1.1.1", "chain.1.1.1.0_cut.0.idle.0.heal", "chain.1.1.1.1_cut.0.noon.0.heal", "chain.1.1.1.1_cut.0x.idle.0.heal"} {
+		if e := parse(name); e != nil {
+			t.Errorf("%s is read as %+v", name, e)
+		}
+	}
+}
+
+func TestCasesThatAChainMissesAreTriedAgain(t *testing.T) {
+	for name, answer := range map[string]func(*Chain) ([]bool, bool){
+		"too short": func(*Chain) ([]bool, bool) { return []bool{true}, false },
+		"no leader": func(c *Chain) ([]bool, bool) { return append([]bool{true}, make([]bool, len(c.Links)-1)...), false },
+		"a failure": func(c *Chain) ([]bool, bool) { return nil, len(c.Links) > 1 },
+	} {
+		t.Run(name, func(t *testing.T) { playTable(t, search.Settings{}, answer) })
+	}
+}
+
+func TestFixedNumberOfSeedsGetsNoLongerRuns(t *testing.T) {
+	if most := mostLinks(playTable(t, search.Settings{FixedSeeds: true}, playsAll)); most != 1 {
+		t.Errorf("the longest chain has %d links, want 1", most)
+	}
+}
+
+func TestEqualFollowersCountAsOneVictim(t *testing.T) {
+	for want, takeovers := range map[int][]time.Duration{2: {4 * time.Second, 20 * ms, 30 * ms}, 3: {4 * time.Second, 20 * ms, time.Second}} {
+		ranks, victims := map[int]bool{}, map[string]bool{}
+		for _, c := range probedTable(cluster(0), takeovers...).Cases() {
+			ranks[c.Situation.Rank], victims[c.Victim] = true, true
+		}
+		if len(ranks) != want || len(victims) != 3 {
+			t.Errorf("the takeovers %v lead to %d ranks and %d victims, want %d and 3", takeovers, len(ranks), len(victims), want)
+		}
+	}
+}
