@@ -38,7 +38,7 @@ func findPair(rn *run) *pair {
 	p := pairAmong(rn, rn.where(func(e *entry) bool {
 		return e.invokes && rn.blamesSteps && namesStep(rn.a.Report.Failure.Check, e.flow)
 	}), rn.overlap)
-	if p == nil && rn.hasChoice(raceChoice) && len(rn.deadlock) == 0 { // the check does not name both sides
+	if p == nil && rn.isRace && len(rn.deadlock) == 0 { // the check does not name both sides
 		operations := rn.where(func(e *entry) bool { return e.invokes && e.Node == phrase.ScenarioClient })
 		p = cmp.Or(pairAmong(rn, operations, isOpenAt), besideJob(rn, operations))
 	}

@@ -15,8 +15,8 @@ const minCopies = 3
 // findCopies returns the operations of a scenario's burst, or of its series of repeats. It returns nil for any
 // other run.
 func findCopies(rn *run) []*entry {
-	isBurst := rn.hasChoice(raceChoice)
-	if !isBurst && !rn.hasChoice(trialChoice) || rn.a.Report.Failure == nil || len(rn.fired) > 0 || rn.needsRestart() {
+	isBurst := rn.isRace
+	if !isBurst && !rn.isTrial || rn.a.Report.Failure == nil || len(rn.fired) > 0 || rn.needsRestart() {
 		return nil
 	}
 	operations := rn.where(func(e *entry) bool { return e.invokes && e.Node == phrase.ScenarioClient })

@@ -77,7 +77,7 @@ func (rd *diskReader) readDisk(r *kernel.Record) {
 	task, _ := fact.For.Of(r)
 	defer rd.actAs(r, by, task)()
 	// A client may wait for a batch of writes that a timer starts. In a race, the timer's job is a party of its own.
-	if rd.now.flow.timed && rd.unfinished(r.Node, rd.now.flow) == nil && !rd.hasChoice(raceChoice) {
+	if rd.now.flow.timed && rd.unfinished(r.Node, rd.now.flow) == nil && !rd.isRace {
 		rd.now.flow = cmp.Or(rd.unfinished(r.Node, nil), rd.now.flow)
 	}
 	if r.Kind == "disk/open" || r.Kind == "disk/read" || r.Kind == "disk/stat" {
@@ -88,7 +88,7 @@ func (rd *diskReader) readDisk(r *kernel.Record) {
 		}
 	}
 	isRead := r.Kind == "disk/read" || outcome == "not-exist" || outcome == "exist"
-	if isRead && (rd.blamesSteps || rd.hasChoice(raceChoice)) { // a job can read before the blamed step is sent
+	if isRead && (rd.blamesSteps || rd.isRace) { // a job can read before the blamed step is sent
 		rd.addFileRead(r)
 	}
 	switch {

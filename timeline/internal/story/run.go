@@ -52,6 +52,8 @@ type scenarioRun struct {
 	probes       []int             // the order of each clean restart, see clientReader.dropProbes
 	needsProbes  bool              // see Options.NeedsRestart
 	isFinding    bool              // see Options.IsScenario
+
+	isRace, isTrial bool // its schedule has [raceChoice] or [trialChoice]
 }
 
 // newRun returns a run without entries. failure is as for [read].
@@ -65,6 +67,7 @@ func newRun(a *artifact.Artifact, failure *artifact.Failure, o Options) *run {
 		spoken:      map[route]bool{},
 		scenarioRun: scenarioRun{needsProbes: o.NeedsRestart, isFinding: o.IsScenario},
 	}
+	rn.isRace, rn.isTrial = rn.hasChoice(raceChoice), rn.hasChoice(trialChoice)
 	for _, g := range a.Report.Groups {
 		for _, name := range g.Nodes {
 			rn.node(name).client = rn.node(name).client || g.Name == "clients"
