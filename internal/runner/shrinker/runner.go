@@ -1,9 +1,11 @@
 package shrinker
 
 import (
+	"slices"
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/runner/choice"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/wording"
@@ -29,7 +31,12 @@ func Shrinkable(x *run.Result, f *kernel.Failure) bool {
 			return false
 		}
 	}
-	return x.System != nil && !x.IsBaseline && f.Check != failure.SetupCheck && wording.Count(x.System.Schedule()).Total() > 0
+	if x.System == nil || x.IsBaseline || f.Check == failure.SetupCheck {
+		return false
+	}
+	schedule := x.System.Schedule()
+	isSoak := func(c kernel.Choice) bool { return c.Point == choice.Soak } // such a run is long, and its clients cause its faults
+	return wording.Count(schedule).Total() > 0 && !slices.ContainsFunc(schedule.Choices, isSoak)
 }
 
 // NewRunner returns a Runner that runs schedules as variations of base. It calls prepare with the
