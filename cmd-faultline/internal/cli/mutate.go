@@ -104,6 +104,8 @@ func (s *session) mutate(o mutateOptions) error {
 		return errors.New("mutate was interrupted; the same command goes on with the verdicts so far")
 	case err != nil:
 		return withOutput(err)
+	case report.IsRed:
+		return errors.New("the test fails without a mutant, and that failure can hide others; fix it, or accept it with faultline test --accept")
 	case report.Score() < o.minScore:
 		return answerNo{fmt.Errorf("the score is %.1f%%, and --min-score asks for %v%%", math.Floor(10*report.Score())/10, o.minScore)}
 	}

@@ -150,7 +150,7 @@ func TestOnlySelectsLinesAndIDs(t *testing.T) {
 func TestKnownFailureCatchesNothing(t *testing.T) {
 	r := judged(t, options(t, "store", "TestFlawed", `server\.(write|measure)`))
 	expect(t, r, map[string]Result{syncOfJournal: Unnoticed, "s.served++": NoEffect})
-	if len(r.Failures) != 1 || !strings.Contains(r.Failures[0], "no restart") {
+	if len(r.Failures) != 1 || !strings.Contains(r.Failures[0], "no restart") || !r.IsRed {
 		t.Errorf("the failures without a mutant are %q", r.Failures)
 	}
 }

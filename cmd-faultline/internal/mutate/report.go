@@ -20,6 +20,7 @@ type Report struct {
 	Tests     []string
 	Runs      int         // of those tests without a mutant
 	Failures  []string    // of those runs
+	IsRed     bool        // those failures fail a test, so its checks can have caught less than they would
 	Unreached []*Function // with a chosen mutant, that no run calls
 	Uncalled  []string    // assertions
 
@@ -62,6 +63,7 @@ func (r *Report) noteReach(p *project, j *judge) error {
 
 func (r *Report) noteTest(test *reference) {
 	r.Tests, r.Runs = append(r.Tests, test.name), r.Runs+len(test.runs)
+	r.IsRed = r.IsRed || test.hasFailed
 	for i, f := range test.failures {
 		if slices.Index(test.known, test.known[i]) == i {
 			r.Failures = append(r.Failures, f.Test+": "+f.Headline)

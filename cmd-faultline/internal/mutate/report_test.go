@@ -37,6 +37,17 @@ func TestScore(t *testing.T) {
 	}
 }
 
+func TestSummaryHasLinesThatAreNotReached(t *testing.T) {
+	r := reportWith(t, Caught, NotReached)
+	missed := r.Mutants[1]
+	missed.Function.IsReached, r.IsRed = true, true
+	for _, want := range []string{missed.Function.Name + ": " + missed.Position() + "\n", "because the test fails without a mutant\n"} {
+		if text := r.Summary(); !strings.Contains(text, want) {
+			t.Errorf("the summary lacks %q:\n%s", want, text)
+		}
+	}
+}
+
 func TestSourceStaysText(t *testing.T) {
 	r := reportWith(t, Unnoticed)
 	page, err := r.page()

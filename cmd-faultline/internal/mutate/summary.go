@@ -19,7 +19,7 @@ var meanings = []struct {
 }{
 	{Caught, "a check fails"},
 	{Unnoticed, "the servers do something else, and the test passes"},
-	{NotReached, "no run gets there"},
+	{NotReached, "no run gets there, or makes that guard decide"},
 	{NoEffect, "no message, file or response changes; not scored"},
 	{CaughtAtOnce, "it fails without faults; not scored"},
 }
@@ -34,8 +34,9 @@ func (r *Report) Summary() string {
 	}
 	var b strings.Builder
 	writeList(&b, "Functions that no run reaches. Add the operation or the fault that leads there:", r.unreachedByFile())
+	writeList(&b, "Further lines that no run reaches, or where no run makes a guard decide:", r.unreachedLines())
 	writeList(&b, "Assertions that no run calls, or that never hold:", r.Uncalled)
-	writeList(&b, "Unnoticed mutants. Add a check, or aim more runs at those that few runs reach:", r.unnoticed())
+	writeList(&b, "Unnoticed mutants. Add the check or the fault that shows them:", r.unnoticed())
 	writeList(&b, "The test fails without a mutant. These failures have caught nothing:", r.Failures)
 	writeList(&b, "Mutants have led to failures that the original code has too. These are bugs, and have caught nothing:", r.bugs())
 	for _, m := range meanings {
@@ -61,7 +62,11 @@ func (r *Report) Headline() string {
 	case r.Scored() == 0:
 		return "No score: no mutant counts for it"
 	}
-	return fmt.Sprintf("Score %.0f%%: %d of %s caught by %s", math.Floor(r.Score()), r.Count(Caught), human.Plural(r.Scored(), "mutant"), tests)
+	text := fmt.Sprintf("Score %.0f%%: %d of %s caught by %s", math.Floor(r.Score()), r.Count(Caught), human.Plural(r.Scored(), "mutant"), tests)
+	if r.IsRed {
+		text += "; that may be too low, because the test fails without a mutant"
+	}
+	return text
 }
 
 func writeList(b *strings.Builder, title string, lines []string) {
@@ -85,6 +90,23 @@ func (r *Report) unreachedByFile() (lines []string) {
 		} else {
 			lines[len(lines)-1] += ", " + f.Name
 		}
+	}
+	return lines
+}
+
+// unreachedLines returns the lines with a mutant that is not reached, for each function that runs.
+func (r *Report) unreachedLines() (lines []string) {
+	var previous *Mutant
+	for _, m := range r.Mutants {
+		switch {
+		case m.Result != NotReached || !m.Function.IsReached:
+			continue
+		case previous == nil || previous.Function != m.Function:
+			lines = append(lines, m.Function.Name+": "+m.Position())
+		case previous.Start.Line != m.Start.Line:
+			lines[len(lines)-1] += fmt.Sprint(", ", m.Start.Line)
+		}
+		previous = m
 	}
 	return lines
 }
