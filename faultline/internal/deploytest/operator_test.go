@@ -140,6 +140,13 @@ func TestInterruptedInit(t *testing.T) {
 			out, err := faultline.Once(options, seed+1, func(w *faultline.World) {
 				isRefused = false
 				w.Faults(fault.Default().Only(fault.Kill))
+				joining := vault(w, "b").AfterFirstStart(func(*faultline.Operator) error { // it waits for the result of a
+					if time.Sleep(time.Second); w.Result("KEY") == "" {
+						return errors.New("there is no key")
+					}
+					return nil
+				})
+				w.NeverRestart(joining.Nodes()...)
 				vault(w, "a").AfterFirstStart(func(op *faultline.Operator) error {
 					err := initVault(op)
 					if isRefused = err != nil && strings.Contains(err.Error(), "already initialized"); isRefused {

@@ -242,7 +242,7 @@ func (e *execution) result() *Result {
 	e.Plan.Report(x.System)
 	e.Clients.Report(x.System)
 	e.Checks.Report(x.System, e.Plan.Branches)
-	x.System.Tally.Checked = x.System.Tally.Checked || e.IsBusy != nil
+	x.System.Tally.Checked = x.System.Tally.Checked || e.IsBusy != nil || e.Plan.Workload != nil
 	if test := e.Programs.Test; test != nil {
 		test.Tally(&x.System.Tally)
 		e.describeLocalServers(&x.Result)

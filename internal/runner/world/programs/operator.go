@@ -185,8 +185,8 @@ func (p *Set) Result(name string) (value string) {
 }
 
 // InterruptedStep returns a server that runs, and whose one-time step has failed ever since a fault interrupted it. It returns
-// nil if there is none, or if a program has failed, because no lost result explains that. isLost says that the last error of each
-// such step is [ErrResultLost].
+// nil if there is none, or if a program has failed, because no lost result explains that. isLost says that the last error of that
+// step is [ErrResultLost]. Such a step comes first, because the steps of other servers may wait for its result.
 func (p *Set) InterruptedStep() (server *machines.Machine, isLost bool) {
 	if slices.ContainsFunc(p.Exits(), func(e simgo.Exit) bool { return e.Code != 0 }) {
 		return nil, false
@@ -195,12 +195,12 @@ func (p *Set) InterruptedStep() (server *machines.Machine, isLost bool) {
 		if !o.isUnsure || !o.Machine.Alive() {
 			continue
 		}
-		if !errors.Is(o.err, ErrResultLost) {
-			return o.Machine, false
+		if errors.Is(o.err, ErrResultLost) {
+			return o.Machine, true
 		}
 		server = cmp.Or(server, o.Machine)
 	}
-	return server, server != nil
+	return server, false
 }
 
 // Steps is what the operators of a run have done. It belongs to the disks of that run.
