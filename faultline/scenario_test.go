@@ -396,6 +396,7 @@ func stateScenarios() map[string]scenario {
 		"one-run-differs": {setup: func(_ *testing.T, w *World) {
 			cluster(w, nil)
 			w.parts.Declare(&run.Workload{ // the first seed of a workload runs again after other seeds
+				Soaks:          func() int { return 0 },
 				Budget:         time.Second,
 				Rules:          func() fault.Rules { return nil },
 				CoreAllowances: func() []fault.Allowance { return nil },
