@@ -256,7 +256,7 @@ func TestReplicasRestartInTurn(t *testing.T) {
 // Two replicas follow a store. With the bug, a replica gives up on the store after a minute without a response.
 // In both forms the last step has a deadline, which a long outage lets pass.
 func TestLongOutage(t *testing.T) {
-	if searchesCluster(t, 20, func(w *faultline.World, s *scenario.Scenario, hasBug bool) {
+	if searchesCluster(t, 22, func(w *faultline.World, s *scenario.Scenario, hasBug bool) {
 		w.NeverRestart(addServer(w, "store", func(a *app) {
 			var color string
 			var paintedAt time.Time
