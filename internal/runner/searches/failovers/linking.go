@@ -90,7 +90,7 @@ type job struct {
 	chain *Chain // nil if the only case has its own run
 }
 
-// jobsOf keeps the order of some cases, but lets each chain take in up to most of them. The first round has no longer chains.
+// jobsOf keeps the order of some cases, but lets each chain take in up to most of them. A case of the first round runs alone.
 func (t *Table) jobsOf(cases []Case, most int) (jobs []job) {
 	open := map[bool]int{} // the job that has room, with and without stalls
 	for _, c := range cases {
