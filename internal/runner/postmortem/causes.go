@@ -18,7 +18,7 @@ func keepingCauses(runner shrinker.Runner, f *kernel.Failure, causes []finding.W
 	}
 	return func(s *fault.Schedule, o shrinker.RunOptions) *run.Result {
 		x := runner(s, o)
-		if !failure.Same(x.Failure, f) {
+		if o.IsHasty || !failure.Same(x.Failure, f) {
 			return x
 		}
 		if follow(runner, s, o, x); len(x.FatesWith(causes)) < len(causes) {
@@ -52,16 +52,4 @@ func causesToResume(c Case, full *run.Result, small *fault.Schedule) (causes []f
 		}
 	}
 	return causes
-}
-
-// violationOf returns when the last of the responses has returned that show the causes of a run. It returns 0 unless each
-// cause has such a response.
-func violationOf(x *run.Result, causes []finding.WorkloadCause) (at kernel.Time) {
-	for _, fate := range x.FatesWith(causes) {
-		if fate.Witness == nil || !fate.Witness.Done() {
-			return 0
-		}
-		at = max(at, kernel.Time(fate.Witness.Return.Time))
-	}
-	return at
 }

@@ -58,8 +58,7 @@ const internalError = "an internal error, see below"
 func (ex *Explainer) newSearch(c Case, x *run.Result, f *kernel.Failure, from shrinker.Config) *shrinker.Shrinker {
 	from.Run = keepingCauses(c.Runner.ForShrinker(c.Config), f, c.Causes)
 	from.Unrestricted, from.Budget, from.Deadline = ex.Unrestricted, ex.Budget, ex.Deadline
-	from.IsPatient = ex.IsPatient
-	from.Violated, from.FollowsValues = violationOf(x, c.Causes), len(c.Causes) > 0
+	from.IsPatient, from.Causes = ex.IsPatient, c.Causes
 	return shrinker.New(from.For(x, f))
 }
 
@@ -191,7 +190,7 @@ func (ex *Explainer) Resume(c Case, was *Resumed, full *run.Result, f *kernel.Fa
 	var small *shrinker.Result
 	var note string
 	if ex.canShrink(c, full, f) {
-		small, note = ex.shrink(c, full, ex.newSearch(c, full, f, shrinker.Config{Cache: memory, Start: was.Small}))
+		small, note = ex.shrink(c, full, ex.newSearch(c, full, f, shrinker.Config{Cache: memory, Start: was.Small, IsThorough: true}))
 	}
 	if small == nil {
 		note = cmp.Or(note, "there is nothing to gain")

@@ -3,7 +3,6 @@ package report
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 	"time"
@@ -46,42 +45,12 @@ func omission(count int, thing string) []string {
 	return []string{fmt.Sprintf("the run has %s before its last step", human.Plural(count, thing))}
 }
 
-// distance returns how far a stretch of time is from the nearest step of a fate.
-func distance(fate run.Fate, from, until artifact.Duration) (nearest artifact.Duration) {
-	nearest = math.MaxInt64
-	for _, s := range fate.Steps {
-		nearest = min(nearest, max(from-s.Time, s.Time-until, 0))
-	}
-	return nearest
-}
-
-// faultSteps returns the crashes that the steps of a fate speak of, the last crash of its first suspect, and the nearest other faults.
+// faultSteps returns the steps for the faults that are nearest to a fate.
 func faultSteps(x *run.Result, fate run.Fate) (steps []run.Step, omitted int) {
-	const most = 4
 	injector := x.System.Injector
 	timeOf := func(f fault.Fault) artifact.Duration { return artifact.Duration(injector.FiredAt(f.ID)) }
-	faults := slices.DeleteFunc(slices.Clone(injector.Faults()), func(f fault.Fault) bool {
-		return f.Outcome != fault.Fired || fate.IsOverAt(timeOf(f))
-	})
-	slices.SortStableFunc(faults, func(a, b fault.Fault) int { return cmp.Compare(timeOf(b), timeOf(a)) })
-	var lastCrash string
+	faults, omitted := fate.NearestFaults(injector)
 	for _, f := range faults {
-		if isCrash(f.Kind) && len(fate.Suspects) > 0 && slices.Contains(f.Nodes, fate.Suspects[0]) {
-			lastCrash = cmp.Or(lastCrash, f.ID)
-		}
-	}
-	rank := func(f fault.Fault) artifact.Duration {
-		from, until := timeOf(f), timeOf(f)+artifact.Duration(f.For)
-		isWithin := func(crash kernel.Time) bool {
-			return from <= artifact.Duration(crash) && artifact.Duration(crash) <= until
-		}
-		if f.ID == lastCrash || isCrash(f.Kind) && slices.ContainsFunc(fate.Crashes, isWithin) {
-			return -1
-		}
-		return distance(fate, from, until)
-	}
-	slices.SortStableFunc(faults, func(a, b fault.Fault) int { return cmp.Compare(rank(a), rank(b)) })
-	for _, f := range faults[:min(len(faults), most)] {
 		if left := x.System.Tally.FaultPhase.Max - time.Duration(timeOf(f)); left > 0 { // the quiet phase cuts a fault short
 			f.For = min(f.For, left)
 		}
@@ -95,7 +64,7 @@ func faultSteps(x *run.Result, fate run.Fate) (steps []run.Step, omitted int) {
 			Anchor:   run.Anchor{Kinds: []string{"fault/fire"}, Attrs: []kernel.Attr{kernel.Str("fault", f.ID)}},
 		})
 	}
-	return steps, len(faults) - len(steps)
+	return steps, omitted
 }
 
 // adminSteps returns the administrative operations that are nearest to the steps of a fate. Shrinking leaves only those that
@@ -104,7 +73,7 @@ func adminSteps(fate run.Fate) (steps []run.Step, omitted int) {
 	const most = 4
 	calls := fate.AdminBeforeHarm()
 	rank := func(c run.Call) artifact.Duration {
-		return distance(fate, artifact.Duration(c.Invoke.Time), artifact.Duration(max(c.Invoke.Time, c.Return.Time)))
+		return fate.Distance(artifact.Duration(c.Invoke.Time), artifact.Duration(max(c.Invoke.Time, c.Return.Time)))
 	}
 	slices.SortStableFunc(calls, func(a, b run.Call) int { return cmp.Compare(rank(a), rank(b)) })
 	for _, c := range calls[:min(len(calls), most)] {
@@ -112,11 +81,6 @@ func adminSteps(fate run.Fate) (steps []run.Step, omitted int) {
 		steps = append(steps, run.Step{FateStep: step, Anchor: c.Invocation()})
 	}
 	return steps, len(calls) - len(steps)
-}
-
-func isCrash(kind fault.Kind) bool {
-	info, _ := kind.Info()
-	return kind == fault.Kill || kind == fault.Terminate || info.Effects&fault.CutsPower != 0
 }
 
 // lossSteps names the files that the last power loss of each node has damaged, if servers do not recover.

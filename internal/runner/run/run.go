@@ -202,6 +202,7 @@ type Evidence struct {
 // Words are what it takes to describe the entries of a run's schedule.
 type Words struct {
 	Operations    map[choice.Operation]string      // what the operations were about
+	Rounds        map[int]choice.Operation         // the operations in which clients have made their calls, by the IDs of those calls
 	ProgramChoice func(kernel.Choice) string       // describes the choices of programs' schedulers; "" for others
 	ProgramOrigin func(kernel.Choice) simgo.Origin // says where such a choice was made; zero for others
 	PacerOf       func(function string) string     // see simgo.Runtime.PacerOf; nil without programs

@@ -1,6 +1,8 @@
 package shrinker
 
 import (
+	"bytes"
+	"cmp"
 	"slices"
 	"time"
 
@@ -26,15 +28,15 @@ func (s *Shrinker) shrinkInBigSteps(best outcome) outcome {
 	if !b.fails() {
 		return outcome{complete: true}
 	}
-	b.try(func(b *bigSteps) { b.choices = nil })
-	b.reduce(func(b *bigSteps) *[]item { return &b.faults })
+	b.tryWithoutChoices()
+	b.reduce(faultsOf)
 	if len(b.choices) > 0 && s.mayRun() {
 		b.record()
 	}
 	b.settleTriggers()
-	b.reduce(func(b *bigSteps) *[]item { return &b.operations })
+	b.reduce(operationsOf)
 	s.budget.reserve = s.budget.left * 2 / 3 // a restart does better if each of hundreds of choices matters
-	b.reduce(func(b *bigSteps) *[]item { return &b.choices })
+	b.reduce(choicesOf)
 	b.try(func(b *bigSteps) { b.setup = nil })
 	return b.outcome()
 }
@@ -46,7 +48,19 @@ type bigSteps struct {
 	failure                            *kernel.Failure // of the run with these items
 	faults, setup, choices, operations []item
 	shape                              item
+
+	// These fields are for a summary.
+	leads  leads
+	gains  int    // counts the changes that it has taken
+	onGain func() // may be nil
 }
+
+// sortOf selects the items of one sort.
+type sortOf func(*bigSteps) *[]item
+
+func faultsOf(b *bigSteps) *[]item     { return &b.faults }
+func choicesOf(b *bigSteps) *[]item    { return &b.choices }
+func operationsOf(b *bigSteps) *[]item { return &b.operations }
 
 // sorted returns the items of a schedule that fails with f.
 func (s *Shrinker) sorted(before *fault.Schedule, f *kernel.Failure) *bigSteps {
@@ -79,7 +93,7 @@ func (b *bigSteps) fails() bool {
 	if b.s.test(b.schedule()) != shrink.Same {
 		return false
 	}
-	b.failure = b.s.last
+	b.failure = cmp.Or(b.s.last, b.failure)
 	return true
 }
 
@@ -93,9 +107,18 @@ func (b *bigSteps) take(change func(*bigSteps)) bool {
 	if !next.fails() {
 		return false
 	}
-	*b = next
+	isGain := len(next.outcome().entries) < len(b.outcome().entries) || !bytes.Equal(b.schedule().Encode(), next.schedule().Encode())
+	if *b = next; isGain {
+		b.noteGain()
+	}
 	b.s.logProgress(b.outcome())
 	return true
+}
+
+func (b *bigSteps) noteGain() {
+	if b.gains++; b.onGain != nil {
+		b.onGain()
+	}
 }
 
 // record replaces the items by what happened in their run, which leaves out those without effect.
@@ -146,7 +169,7 @@ func (b *bigSteps) settleTriggers() {
 
 // reduce reduces the items of one sort: by halves, then to those before the failure was certain, and
 // then by ever smaller parts.
-func (b *bigSteps) reduce(sort func(*bigSteps) *[]item) {
+func (b *bigSteps) reduce(sort sortOf) {
 	fails := func(items []item) bool { return b.try(func(b *bigSteps) { *sort(b) = items }) }
 	all := b.effective(*sort(b))
 	if len(all) == 0 {
@@ -163,23 +186,28 @@ func (b *bigSteps) reduce(sort func(*bigSteps) *[]item) {
 	}
 	keepFirst(all, fails)
 	b.moveForward()
-	shrink.Minimize(shrink.Problem[item]{
+	shrink.Minimize(b.problem(sort))
+	b.moveForward()
+}
+
+// problem lets shrink.Minimize remove the items of one sort.
+func (b *bigSteps) problem(sort sortOf) shrink.Problem[item] {
+	return shrink.Problem[item]{
 		Items: slices.Clone(*sort(b)), Key: item.key, Quick: true, Continue: b.s.mayRun,
 		Test: func(items []item) shrink.Verdict {
-			if fails(items) {
+			if b.try(func(b *bigSteps) { *sort(b) = items }) {
 				return shrink.Same
 			}
 			return shrink.Gone
 		},
 		Width:   b.s.width(),
 		TestAll: func(lists [][]item) []shrink.Verdict { return b.tryAll(sort, lists) },
-	})
-	b.moveForward()
+	}
 }
 
 // tryAll runs several lists in place of the items of one sort, on all workers. It takes the first list
 // that fails in the same way, and returns the verdicts up to that list.
-func (b *bigSteps) tryAll(sort func(*bigSteps) *[]item, lists [][]item) []shrink.Verdict {
+func (b *bigSteps) tryAll(sort sortOf, lists [][]item) []shrink.Verdict {
 	schedules := make([]*fault.Schedule, len(lists))
 	for i, items := range lists {
 		next := *b

@@ -12,7 +12,7 @@ import (
 // and needs no budget. It returns nil if the failure names no such moment, or if it needs the rest of the run.
 func (s *Shrinker) Cut() *Result {
 	if !s.hasTriedCut {
-		s.hasTriedCut, s.cut = true, s.cutAt(cmp.Or(s.Violated, s.Failure.Violated))
+		s.hasTriedCut, s.cut = true, s.cutAt(cmp.Or(s.given.violated, s.Failure.Violated))
 	}
 	return s.cut
 }
@@ -38,6 +38,6 @@ func (s *Shrinker) cutAt(violated kernel.Time) *Result {
 	if !ok {
 		return nil
 	}
-	s.texts[recorded] = x.System.Words.Operations
+	s.leads[recorded] = leadsOf(x, s.Causes)
 	return s.result(recorded, x)
 }

@@ -22,8 +22,11 @@ const (
 
 // Explain finds out what the items of the shrunk schedule are for: how the run ends without each
 // of them, from when on the failure is almost certain, and where the run diverges from the most
-// similar one that passes.
+// similar one that passes. It returns nil for a search that ends with its summary, which has the cause.
 func (s *Shrinker) Explain(small *Result) *artifact.Why {
+	if s.hasSummary() {
+		return nil
+	}
 	longest := s.budget.longest
 	s.budget = s.newBudget(s.Budget / explainShare)
 	s.budget.longest = longest

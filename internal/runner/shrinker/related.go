@@ -19,16 +19,12 @@ type operationTexts = map[choice.Operation]string
 // often leaves a tenth of hundreds of operations. Clients carry out no others in that run, because
 // those could cause the failure.
 func (s *Shrinker) keepRelated(before *fault.Schedule, f *kernel.Failure, entries []item) []item {
-	texts, said := s.texts[before], words(f.Message)
+	texts, said := s.leads[before].texts, words(f.Message)
 	if texts == nil {
 		return entries
 	}
 	related := slices.DeleteFunc(slices.Clone(entries), func(e item) bool {
-		if !e.isOperation() {
-			return false
-		}
-		_, input, _ := strings.Cut(texts[e.operation()], " ") // behind the function
-		return !slices.ContainsFunc(words(input), func(w string) bool { return slices.Contains(said, w) })
+		return e.isOperation() && !mentionsAny(texts[e.operation()], said)
 	})
 	for i, e := range related {
 		if e.shape != nil {
@@ -39,6 +35,12 @@ func (s *Shrinker) keepRelated(before *fault.Schedule, f *kernel.Failure, entrie
 		return entries
 	}
 	return related
+}
+
+// mentionsAny reports whether the input of an operation has one of some words.
+func mentionsAny(operation string, said []string) bool {
+	_, input, _ := strings.Cut(operation, " ") // behind the function
+	return slices.ContainsFunc(words(input), func(w string) bool { return slices.Contains(said, w) })
 }
 
 // words returns the words of a text that can name something: those with a letter. A dot or a

@@ -32,7 +32,7 @@ func TestKeepRelated(t *testing.T) {
 		{"not known", 12, nil, 102, 0},
 	} {
 		runs := 0
-		s := New(Config{Failure: f, Schedule: schedule, Operations: c.texts, Run: func(s *fault.Schedule, _ RunOptions) *run.Result {
+		s := New(Config{Failure: f, Schedule: schedule, given: leads{texts: c.texts}, Run: func(s *fault.Schedule, _ RunOptions) *run.Result {
 			runs++
 			if len(itemsOf(s)) < c.needs {
 				return &run.Result{}
@@ -55,7 +55,7 @@ func TestRelatedFailsWithoutOthers(t *testing.T) {
 		schedule.Choices = append(schedule.Choices, kernel.Choice{Point: choice.OperationPrefix + "c1" + choice.OperationSuffix, N: n, Value: 1})
 	}
 	whole := itemsOf(schedule)
-	s := New(Config{Failure: f, Schedule: schedule, Operations: texts, Run: func(s *fault.Schedule, _ RunOptions) *run.Result {
+	s := New(Config{Failure: f, Schedule: schedule, given: leads{texts: texts}, Run: func(s *fault.Schedule, _ RunOptions) *run.Result {
 		if choice.LoadModeOf(s) != choice.LoadListedThenFree && len(itemsOf(s)) < len(whole) {
 			return &run.Result{}
 		}

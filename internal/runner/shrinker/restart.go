@@ -38,7 +38,7 @@ func (s *Shrinker) restart(best outcome, deep bool) outcome {
 		more = exhaustiveRounds
 	}
 	for _, candidates := range s.candidateSets(best, more) {
-		f, ok := s.tryCandidates(candidates)
+		f, ok := s.tryCandidates(candidates, maxHits)
 		if !ok || f.flaky {
 			return f
 		}
@@ -55,7 +55,7 @@ const maxHits = 4 // failing candidates, of which the smallest is reduced furthe
 // tryCandidates runs candidates until one fails in the same way, and then about as many again,
 // because one failing run may need ten operations and the next one hundreds. It returns the
 // smallest. ok is false if the budget is used up and none has failed.
-func (s *Shrinker) tryCandidates(schedules iter.Seq[*fault.Schedule]) (best outcome, ok bool) {
+func (s *Shrinker) tryCandidates(schedules iter.Seq[*fault.Schedule], mostHits int) (best outcome, ok bool) {
 	candidates := func(yield func(Candidate) bool) {
 		for schedule := range schedules {
 			if !yield(Candidate{schedule, RunOptions{FaultsOnly: true, Until: s.lastChance(schedule)}}) {
@@ -68,7 +68,7 @@ func (s *Shrinker) tryCandidates(schedules iter.Seq[*fault.Schedule]) (best outc
 		if !s.mayRun() {
 			return best, hits > 0
 		}
-		if tries++; hits == maxHits || hits > 0 && tries > enough {
+		if tries++; hits == mostHits || hits > 0 && tries > enough {
 			break
 		}
 		if s.testCandidate(c, trial) != shrink.Same {

@@ -191,7 +191,7 @@ func TestPicksTheSmallestGuess(t *testing.T) {
 		for yield(&fault.Schedule{Seed: uint64(made), Duration: 8 * time.Second, Choices: []kernel.Choice{}}) {
 			made++
 		}
-	})
+	}, maxHits)
 	if n := f.left(); !ok || n.Operations != 2 || made < 1 || made > 16 {
 		t.Errorf("after %d guesses %v are left", made, n)
 	}

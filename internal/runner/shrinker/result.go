@@ -28,7 +28,7 @@ type Result struct {
 	Runs     int               // number of runs that it took
 	Budget   time.Duration     // of the search
 	Took     time.Duration     // real time
-	Complete bool              // no single step makes it smaller, and no watchdog has ended the search
+	Complete bool              // neither the budget nor a watchdog has ended the search
 	Others   []*kernel.Failure // other failures that came up, one of each signature
 	Cache    *Cache            // verdicts of this search; may be nil
 	Why      *artifact.Why     // what the entries are needed for; may be nil

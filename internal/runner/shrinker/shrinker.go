@@ -10,6 +10,8 @@
 // comes with the nearest run that passes (passing.go). [Shrinker.Explain] then finds out what each
 // remaining item is needed for.
 //
+// The failure of a workload gets a shorter search, which ends when its summary no longer changes (summary.go).
+//
 // The budget is an amount of simulated work (budget.go), and worker processes only run ahead of
 // the search (trial.go). So the result is the same on every machine.
 package shrinker
@@ -20,6 +22,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
@@ -41,6 +44,7 @@ type RunOptions struct {
 	Until      kernel.Time     // when the run ends, without its final checks; 0 means after its duration
 	Patience   time.Duration   // see [run.Config.Patience]; 0 means that of the search, and a negative value has no limit
 	Follow     []run.Violation // see run.Config
+	IsHasty    bool            // a run that fails is not repeated to find its causes
 }
 
 // Config says what to shrink, and how.
@@ -48,7 +52,6 @@ type Config struct {
 	Run          Runner               // runs the candidates
 	Schedule     *fault.Schedule      // schedule of the run that failed
 	Failure      *kernel.Failure      // failure to be kept
-	Operations   operationTexts       // what the operations of that run were about; may be nil
 	Work         time.Duration        // of that run
 	Patience     time.Duration        // of the candidates, see [run.Result.Patience]; 0 means no limit
 	Programs     bool                 // that run had ordinary programs
@@ -61,19 +64,21 @@ type Config struct {
 	Workers      Workers              // run candidates ahead of the search; may be nil
 	Progress     func(summary string) // is told of each smaller schedule; may be nil
 
-	// Violated, unless it is 0, replaces [kernel.Failure.Violated].
-	Violated kernel.Time
-	// FollowsValues says that Run repeats each run that fails in the same way, to find its cause. Workers cannot do that.
-	FollowsValues bool
+	// Causes are those of a workload's failure. Run repeats each run that fails in the same way, to find them. Workers cannot do that.
+	Causes []finding.WorkloadCause
+	// IsThorough lets the search of such a failure go on when its summary no longer changes.
+	IsThorough bool
 
 	Cache    *Cache          // verdicts of earlier searches; may be nil
 	Start    *fault.Schedule // result of an earlier search, from which this one continues; may be nil
 	Fallback *fault.Schedule // result of an earlier search, returned if nothing smaller is found; may be nil
+
+	given leads // of Schedule
 }
 
-// For returns the configuration with the fields set that describe a recorded run and its failure.
+// For returns the configuration with the fields set that describe a recorded run and its failure. Set the causes first.
 func (c Config) For(x *run.Result, f *kernel.Failure) Config {
-	c.Schedule, c.Failure, c.Operations, c.Rules = x.System.Schedule(), f, x.System.Words.Operations, x.System.Rules
+	c.Schedule, c.Failure, c.given, c.Rules = x.System.Schedule(), f, leadsOf(x, c.Causes), x.System.Rules
 	c.Work, c.Patience, c.Programs = x.Work(), x.Patience, x.System.HasPrograms
 	return c
 }
@@ -92,11 +97,14 @@ type Shrinker struct {
 	slow    bool                      // see isSlow
 	last    *kernel.Failure           // of the last run that failed in the same way
 	known   map[string]shrink.Verdict // by encoded schedule
-	texts   map[*fault.Schedule]operationTexts
+	leads   map[*fault.Schedule]leads
 	others  []*kernel.Failure
 	origins map[uint64]*fault.Schedule // by seed: the schedules that restarts have drawn
 	calm    map[string]bool            // see failsCalm; by encoded schedule
 	times   times                      // of one run, see timesOf
+
+	isHasty   bool            // see [Shrinker.hastily]
+	unchecked map[string]bool // the encoded schedules that have failed in the same way meanwhile
 
 	cut         *Result // may be nil
 	hasTriedCut bool
@@ -105,10 +113,11 @@ type Shrinker struct {
 // New prepares a search.
 func New(c Config) *Shrinker {
 	return &Shrinker{Config: c, budget: c.newBudget(c.Budget), start: time.Now(), slow: isSlow(c),
-		known:   map[string]shrink.Verdict{},
-		origins: map[uint64]*fault.Schedule{},
-		calm:    map[string]bool{},
-		texts:   map[*fault.Schedule]operationTexts{c.Schedule: c.Operations}}
+		known:     map[string]shrink.Verdict{},
+		origins:   map[uint64]*fault.Schedule{},
+		calm:      map[string]bool{},
+		unchecked: map[string]bool{},
+		leads:     map[*fault.Schedule]leads{c.Schedule: c.given}}
 }
 
 // isTiny reports whether the schedule has so few entries that a search is over within the least runs.
@@ -180,7 +189,7 @@ func (s *Shrinker) confirm(small *fault.Schedule) bool {
 	if s.Patience == 0 {
 		return true
 	}
-	x := s.execute(small, RunOptions{Patience: -1})
+	x := s.execute(small, RunOptions{Patience: -1, IsHasty: true})
 	if !s.same(x.Failure) {
 		return s.Abandoned != ""
 	}
@@ -205,7 +214,7 @@ func (s *Shrinker) abandonedNote() string {
 // that does not, the given one. ok is false if neither does.
 func (s *Shrinker) replayable(given *fault.Schedule, run *run.Result) (replays *fault.Schedule, ok bool) {
 	for _, schedule := range []*fault.Schedule{run.System.Schedule(), given} {
-		again := s.execute(schedule, RunOptions{})
+		again := s.execute(schedule, RunOptions{IsHasty: true})
 		if again.System != nil && s.same(again.Failure) && again.End.Hash == run.End.Hash {
 			return schedule, true
 		}
@@ -226,7 +235,7 @@ func (s *Shrinker) record(schedule *fault.Schedule, faultsOnly bool) outcome {
 		return outcome{flaky: true}
 	}
 	before := x.System.Schedule()
-	s.texts[before] = x.System.Words.Operations
+	s.leads[before] = leadsOf(x, s.Causes)
 	return outcome{entries: itemsOf(before), before: before, failure: x.Failure}
 }
 
@@ -243,25 +252,44 @@ func (s *Shrinker) testAll(schedules []*fault.Schedule) (verdicts []shrink.Verdi
 	local := true
 	for i, schedule := range schedules {
 		keys[i] = string(schedule.Encode())
-		if _, known := s.known[keys[i]]; !known {
-			trials[i], local = s.begin(Candidate{schedule, RunOptions{Until: s.lastChance(schedule)}}, local), false
+		if _, known := s.recall(keys[i]); !known {
+			trials[i], local = s.begin(Candidate{schedule, RunOptions{Until: s.lastChance(schedule), IsHasty: s.isHasty}}, local), false
 		}
 	}
 	for i, key := range keys {
 		if i > 0 && (verdicts[i-1] == shrink.Same || !s.mayRun()) {
 			break
 		}
-		if _, known := s.known[key]; !known {
-			s.known[key] = s.judge(schedules[i], trials[i]())
+		v, known := s.recall(key)
+		if !known {
+			v = s.judge(schedules[i], trials[i]())
+			s.remember(key, v)
 		}
-		verdicts = append(verdicts, s.known[key])
+		verdicts = append(verdicts, v)
 	}
 	return verdicts
 }
 
+// recall returns the verdict on an encoded schedule that has run before.
+func (s *Shrinker) recall(key string) (v shrink.Verdict, known bool) {
+	if s.unchecked[key] {
+		return shrink.Same, true
+	}
+	v, known = s.known[key]
+	return v, known
+}
+
+func (s *Shrinker) remember(key string, v shrink.Verdict) {
+	if s.isHasty && v == shrink.Same {
+		s.unchecked[key] = true
+	} else {
+		s.known[key] = v
+	}
+}
+
 // judge is verdict for the run of a schedule, which must also fail for the same reason.
 func (s *Shrinker) judge(schedule *fault.Schedule, t Trial) shrink.Verdict {
-	if s.same(t.Failure) && !s.keepsCause(schedule, t.Failure) {
+	if s.same(t.Failure) && !s.isHasty && !s.keepsCause(schedule, t.Failure) {
 		return shrink.Gone
 	}
 	return s.verdictOn(t)

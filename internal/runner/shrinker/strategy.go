@@ -74,6 +74,9 @@ func (s *Shrinker) search() outcome {
 	if small := s.Start; small != nil && s.test(small) == shrink.Same {
 		best, guessed = s.outcomeOf(small), true
 	}
+	if s.hasSummary() {
+		return s.orFallback(s.searchForSummary(best))
+	}
 	all := strategies(s.slow)
 	if failure.IsHang(s.Failure) { // each run that hangs is expensive, and it has neither faults nor operations
 		all = []strategy{{keepJitter: true}}
@@ -104,12 +107,17 @@ func (s *Shrinker) search() outcome {
 		}
 	}
 	best = s.preferKills(s.dropShortcuts(best))
-	finished := (minimal || !cut) && !s.budget.capped
+	best.complete = (minimal || !cut) && !s.budget.capped
+	return s.orFallback(best)
+}
+
+// orFallback returns the result of an earlier search if that is smaller, and still fails.
+func (s *Shrinker) orFallback(best outcome) outcome {
 	// The fallback runs to its end: it can fail later than the schedules that this search may try.
 	if small := s.Fallback; small != nil && s.outcomeOf(small).cost() < best.cost() && s.judge(small, TrialOf(s.execute(small, RunOptions{}))) == shrink.Same {
-		best, finished = s.outcomeOf(small), false // a longer search has found it
+		best = s.outcomeOf(small)
+		best.complete = false // a longer search has found it
 	}
-	best.complete = finished
 	return best
 }
 
@@ -245,9 +253,7 @@ func (s *Shrinker) minimize(before *fault.Schedule, failure *kernel.Failure, ent
 			}
 			return out
 		},
-		Join: func(a, b item) []item {
-			return slices.DeleteFunc(a.join(b, s.nodesHit), func(e item) bool { return !s.allowed(e.fault.Kind, len(e.fault.Nodes)) })
-		},
+		Join: s.join,
 		Follow: func(gone, rest []item) [][]item {
 			return slices.Concat(renumberLater(gone, rest), s.atOtherTimes(before, gone, rest))
 		},

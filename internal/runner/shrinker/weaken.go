@@ -79,6 +79,11 @@ func (s *Shrinker) preferKills(best outcome) outcome {
 	return best
 }
 
+// join returns the faults that may replace two items, and that the system must tolerate.
+func (s *Shrinker) join(a, b item) []item {
+	return slices.DeleteFunc(a.join(b, s.nodesHit), func(e item) bool { return !s.allowed(e.fault.Kind, len(e.fault.Nodes)) })
+}
+
 // join returns single faults that may replace two: of the same kind, on the nodes of both or on
 // all nodes that the kind has hit, at the time of either one, or lasting as long as both if they
 // overlap; or of a kind that combines the two.

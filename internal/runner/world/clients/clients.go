@@ -28,6 +28,7 @@ type Set struct {
 	recording      bool                  // the choices are kept
 	unscheduled    []kernel.Choice       // operations of a replay that its schedule does not list
 	operationTexts map[choice.Operation]string
+	rounds         map[int]choice.Operation // see run.Words
 }
 
 // symbols are the words of the trace for the operations of clients.
@@ -47,6 +48,7 @@ func New(sim *kernel.Sim, programs *programs.Set, plan *plan.Plan) *Set {
 		clientOps:      map[string]*clientOps{},
 		recording:      sim.Level() == kernel.LevelFull,
 		operationTexts: map[choice.Operation]string{},
+		rounds:         map[int]choice.Operation{},
 	}
 	s.History.OnMisuse(sim.Misuse)
 	s.History.IgnoreWhile(sim.Unwinding)
@@ -83,5 +85,5 @@ func (s *Set) Choices() []kernel.Choice {
 
 // Report adds the clients to what a run has left.
 func (s *Set) Report(system *run.System) {
-	system.History, system.Words.Operations = s.History, s.operationTexts
+	system.History, system.Words.Operations, system.Words.Rounds = s.History, s.operationTexts, s.rounds
 }

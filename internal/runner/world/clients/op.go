@@ -26,7 +26,7 @@ func (c *Process) InvokeFor(round int, function string, input any) Op {
 		return Op{client: c}
 	}
 	op := Op{client: c, op: c.set.History.Invoke(c.name, function, input)}
-	c.set.describeOperation(c.node.Name(), uint64(round), function, input)
+	c.set.describeOperation(c.node.Name(), uint64(round), op.op.Record())
 	y := &c.set.syms
 	c.set.sim.Emit(y.invoke).On(c.node).Int(y.op, int64(op.op.Record().ID)).Str(y.function, function).Str(y.input, fmt.Sprint(input)).Done()
 	return op
@@ -96,14 +96,15 @@ func (o *Op) end(status string, output any, end func()) {
 }
 
 // describeOperation remembers what an operation was about, for people.
-func (s *Set) describeOperation(client string, round uint64, function string, input any) {
+func (s *Set) describeOperation(client string, round uint64, call *history.Operation) {
 	if k := s.clientOps[client]; k != nil && s.recording {
 		const most = 200 // characters of a round that records several operations
-		text := function
-		if input != nil {
-			text += " " + fmt.Sprint(input)
+		text := call.Function
+		if call.Input != nil {
+			text += " " + fmt.Sprint(call.Input)
 		}
-		if o := (choice.Operation{Client: client, N: cmp.Or(round, k.n)}); s.operationTexts[o] == "" {
+		o := choice.Operation{Client: client, N: cmp.Or(round, k.n)}
+		if s.rounds[call.ID] = o; s.operationTexts[o] == "" {
 			s.operationTexts[o] = text
 		} else if len(s.operationTexts[o]) < most {
 			s.operationTexts[o] += "; " + text
