@@ -72,7 +72,8 @@ func TestGrowth(t *testing.T) {
 		{name: "by design", onLoss: leakAll, without: workload.Cleanup},
 		{name: "a pool", onLoss: fillPool},
 		{name: "a long timeout", onLoss: func(int) { startSleeper(10 * time.Minute) }},
-		{name: "data", onLoss: func(int) {}, onRequest: func() { startSleeper(forever) }},
+		{name: "data", onLoss: func(int) {}, onRequest: func() { _ = os.WriteFile(fmt.Sprint("/entry", time.Now().UnixNano()), nil, 0o600) }},
+		{name: "each request", onLoss: func(int) {}, onRequest: func() { startSleeper(forever) }, want: []string{"goroutines pile up", "also without faults"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			if c.onRequest == nil {

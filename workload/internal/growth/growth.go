@@ -77,6 +77,8 @@ type census map[place]int
 type suspect struct {
 	gain   int      // in the latest step
 	course []string // its counts, for the message
+
+	needsNoFault bool // it grows with the writes alone
 }
 
 func (s *soak) begin() {
@@ -164,7 +166,8 @@ func (s *soak) keep(isSuspect func(one *suspect, gain int) bool) {
 	s.counts = now
 }
 
-// control drops the suspects that grow with the data, such as a file for each entry.
+// control drops the files that hold the data, such as a file for each entry. Those grow as fast without outages.
+// Goroutines and connections hold no data, so for them it only corrects the message.
 func (s *soak) control(rounds int) {
 	for range rounds {
 		s.write(s.Pace.Takeover)
@@ -172,7 +175,10 @@ func (s *soak) control(rounds int) {
 	}
 	s.skipAhead()
 	now := s.count()
-	maps.DeleteFunc(s.suspects, func(at place, one *suspect) bool { return 2*(now[at]-s.counts[at]) >= one.gain })
+	maps.DeleteFunc(s.suspects, func(at place, one *suspect) bool {
+		one.needsNoFault = 2*(now[at]-s.counts[at]) >= one.gain
+		return one.needsNoFault && at.resource == holdings.Files
+	})
 	s.counts = now
 }
 
@@ -285,7 +291,11 @@ func (s *soak) warnOfLimit() {
 func (s *soak) leak() *anomaly.Anomaly {
 	const mostPlaces, mostCounts = 4, 4
 	all := s.ranked()
-	lines := []string{fmt.Sprintf("%s pile up at %v, with %s", all[0].resource, all[0].line, s.describe(s.hit))}
+	when := "with " + s.describe(s.hit)
+	if s.suspects[all[0]].needsNoFault {
+		when = "also without faults"
+	}
+	lines := []string{fmt.Sprintf("%s pile up at %v, %s", all[0].resource, all[0].line, when)}
 	for _, at := range all[:min(len(all), mostPlaces)] {
 		course := s.suspects[at].course
 		lines = append(lines, fmt.Sprintf("  %s of %v in %s: %s outages", at.resource, at.line, at.line.Function,
