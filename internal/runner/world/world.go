@@ -93,7 +93,7 @@ type World struct {
 
 // Declare tells the runner of the test's workload.
 func (w *World) Declare(workload *run.Workload) {
-	w.Plan.Workload, w.Programs.HasWorkload = workload, true
+	w.Plan.Workload, w.Programs.HasWorkload, w.Programs.HasServers = workload, true, true
 }
 
 // AddFailStop says which further panics are deliberate, see faultline.World.FailStop.

@@ -277,7 +277,6 @@ func (r *runner) build(w *faultline.World, parts *world.World) {
 		}
 		c.Begin(history)
 		c.Spec.RestartsInTurn = c.System.RestartsInTurn()
-		system.InSimulator(func() { m.Weight = cmp.Or(m.Weight, c.System.Weight()) })
 		act()
 		r.isDone = true
 		if c.IsOver() || r.variation != nil {

@@ -32,7 +32,6 @@ type Model struct {
 	FailedRestart *judge.Failure   // of the run with clean restarts; then the search makes none
 	Spec          judge.Spec
 	ReferenceWork map[string]SharedWork // by the key of a reference
-	Weight        int                   // see system.System.Weight
 	WorkOfRun     time.Duration         // of a run with all steps
 	KeyWorkOfRun  time.Duration         // of the keys and password hashes in that run, which later runs reuse
 	Steps         []Step

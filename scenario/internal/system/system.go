@@ -57,7 +57,7 @@ type System struct {
 // working tree.
 func New(parts *world.World, from *previous.Release) *System {
 	s := &System{World: parts, Upgrade: deployment.New(from, parts.Startup)}
-	parts.Services.Upgrade = s.Upgrade
+	parts.Services.Upgrade, parts.Programs.HasServers = s.Upgrade, true
 	return s
 }
 

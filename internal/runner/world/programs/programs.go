@@ -41,6 +41,8 @@ type Set struct {
 
 	// HasWorkload says that checks judge all that the clients see.
 	HasWorkload bool
+	// HasServers says that the programs serve clients of the library, so their work includes the counters of work.go.
+	HasServers bool
 
 	cfg      Config
 	sim      *kernel.Sim

@@ -27,7 +27,7 @@ func (p *Set) Report(x *run.Result) {
 		s.Words.PacerOf = p.Runtime.PacerOf
 	}
 	if p.Any() {
-		s.ProgramWork += p.Runtime.Work() + p.Files.Work() + p.workOfStores()
+		s.ProgramWork += p.Runtime.Work() + p.Files.Work() + p.workOfServers()
 		s.KeyWork = p.Runtime.KeyWork()
 		s.Evidence.Exits, s.Evidence.BrokenReads = p.Exits(), p.Runtime.BrokenReads()
 	}
