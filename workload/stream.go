@@ -93,6 +93,8 @@ type stream struct {
 	Stream
 	test        *test
 	subscribers []*subscriber
+	traffic     *traffic.Traffic // nil in the baseline
+	wakesLeft   int              // how many more subscribers may begin during the faults
 	flood       flood
 	lastKey     string // that was confirmed to have a value
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
 	"github.com/hmdsefi/faultline/workload"
 )
@@ -49,6 +50,44 @@ func TestSubscribers(t *testing.T) {
 				w.Faults(nil)
 				w.Script(killOf("n3"))
 			})
+		})
+	}
+}
+
+// Most subscribers of a large cluster begin late. Each server is still read, and a server that is away has its subscriber.
+func TestSubscribersOfALargeCluster(t *testing.T) {
+	const servers, missed = 20, "a subscriber misses a change"
+	for _, c := range []struct {
+		name, want string
+		skips      func(f *front) bool
+	}{
+		{"correct", "", func(*front) bool { return false }},
+		{"an undisturbed server", missed, func(f *front) bool { return f.node.Name() == "n17" && f.client == "subscriber-n17" }},
+		{"a server that is away", missed, func(f *front) bool { return f.client == "subscriber-n7" && f.now() < 3*time.Second }},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			early := map[string]bool{}
+			wantVerdict(t, 1, c.want, func(w *faultline.World) {
+				clear(early)
+				s := addManyFronts(w, servers, func(f *front, request command) reply {
+					r := f.apply(request)
+					if request.Do == "fetch" && f.now() < 2*time.Second {
+						early[f.client] = true
+					}
+					if len(r.Changes) > 1 && c.skips(f) {
+						r.Changes = r.Changes[1:]
+					}
+					return r
+				})
+				workload.Add(w, withoutFailover, s.stream())
+				w.Faults(nil)
+				cut := killOf("n7")
+				cut.Kind, cut.Peers = fault.Isolate, []string{"@servers"}
+				w.Script(cut)
+			})
+			if len(early) > servers/3 || early["subscriber-n7"] || early["subscriber-n17"] {
+				t.Errorf("these subscribers begin at once: %v; want a few, and neither that of n7 nor that of n17", early)
+			}
 		})
 	}
 }

@@ -42,10 +42,15 @@ type subscriber struct {
 	isStarting    bool // it must start over, or has not subscribed since
 	staysHome     bool
 	isDone        bool // it has got the last write that it needs, so it polls no more
+	isAsleep      bool // it has not subscribed yet, see [stream.AddClients]
 }
 
 // AddClients adds a subscriber for each server, and one that roams.
+//
+// Each subscriber gets every change, so a large cluster would cost far more than its size suggests. There only a few subscribers
+// begin at once. As many again begin when a fault takes their servers away. The rest read the stream after the faults.
 func (s *stream) AddClients(clients *traffic.Traffic) {
+	s.traffic, s.wakesLeft = clients, traffic.BusiestCluster
 	add := func(name, home string, roams bool) {
 		sub := &subscriber{stream: s, home: home, node: home, roams: roams}
 		sub.draws.Stream = clients.Parts.Sim.Stream("workload/subscribers").Derive(name)
@@ -57,6 +62,9 @@ func (s *stream) AddClients(clients *traffic.Traffic) {
 	}
 	for _, node := range clients.Names {
 		add(node, node, false)
+	}
+	for _, sub := range s.subscribers {
+		sub.isAsleep = !slices.Contains(clients.Watched(), sub.home)
 	}
 	add("roaming", clients.Names[0], true)
 	clients.AddRole("client-flooding", s.floodRole())
@@ -96,7 +104,7 @@ func (s *stream) floodRole() traffic.Role {
 // drawSpeed makes some subscribers slow. A flood of writes costs as much as a run, so half of the runs have none.
 func (sub *subscriber) drawSpeed() {
 	c := sub.test.clients
-	if sub.draws.Below(uint64(2*len(sub.subscribers))) == 0 {
+	if sub.draws.Below(uint64(2*min(len(sub.subscribers), traffic.BusiestCluster+1))) == 0 && !sub.isAsleep {
 		sub.stallAt = c.Now() + time.Duration(sub.draws.Between(1, int64(c.Pace.FaultPhase/2)))
 	}
 	if sub.draws.Below(4) == 0 {
@@ -109,6 +117,9 @@ func (sub *subscriber) run(me *client.Client) {
 		sub.name = me.Node.Node().Name()
 		sub.drawSpeed()
 	})
+	for sub.sleepsOn(me) {
+		me.Sleep(max(me.Pace.Tick, (me.Now()-me.Quiet())/spec.SubscriberPauses))
+	}
 	for idleSince := me.Now(); ; {
 		err := sub.subscribe(me)
 		me.Simulator(func() {
@@ -124,6 +135,24 @@ func (sub *subscriber) run(me *client.Client) {
 			me.Simulator(func() { mustWait = me.IsReserved || sub.isDone })
 		}
 	}
+}
+
+// sleepsOn reports whether a subscriber has yet to begin.
+func (sub *subscriber) sleepsOn(me *client.Client) (isAsleep bool) {
+	me.Simulator(func() {
+		switch {
+		case !sub.isAsleep:
+		case sub.mustStartOver:
+			sub.isAsleep = false
+			sub.prepareNext(nil)
+		case me.Now() >= me.Quiet():
+			sub.isAsleep = !sub.FromNow
+		case sub.wakesLeft > 0 && sub.traffic.IsAway(sub.home):
+			sub.isAsleep, sub.wakesLeft = false, sub.wakesLeft-1
+		}
+		isAsleep = sub.isAsleep
+	})
+	return isAsleep
 }
 
 // pauseOfSubscriber grows while a subscriber gets no change. After the faults it grows further, and varies. So polls do not use

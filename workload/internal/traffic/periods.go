@@ -138,6 +138,8 @@ func (t *Traffic) beginPeriod(isFirst bool) {
 	for server := range t.Servers {
 		if t.away[server] = t.isAway(server); !t.away[server] {
 			t.missed[server] = 0
+		} else {
+			delete(t.servesReads, t.Names[server])
 		}
 	}
 	draws := kernel.Seq{Stream: t.Parts.Sim.Again(t.draws), N: t.period << 16}
@@ -177,10 +179,13 @@ func (t *Traffic) keepsLock() bool {
 	return t.period > 1 && !t.isFinal && !isHeldTooLong && t.Parts.Sim.Again(t.draws.Derive("lock")).Below(t.period, 2) == 0
 }
 
-// probeAll gives each probing client a round.
+// probeAll gives the probing clients a round. If many servers have served reads since they were last away, those take turns.
 func (t *Traffic) probeAll() {
-	for server := range t.probes {
-		t.probes[server] = 1
+	turns := uint64(max(len(t.servesReads)/BusiestCluster, 1))
+	for server, node := range t.Names {
+		if !t.servesReads[node] || (uint64(server)+t.period)%turns == 0 {
+			t.probes[server] = 1
+		}
 	}
 }
 

@@ -88,9 +88,9 @@ func (t *Traffic) roamingRole() Role {
 }
 
 // readBack reads the effect of a write at each server in turn, beginning with node. It leaves out the idle followers, and
-// ends after [busiestCluster] reads.
+// ends after [BusiestCluster] reads.
 func (t *Traffic) readBack(me *client.Client, round int, write ops.Operation, node string) {
-	for i, reads := 0, 0; i < len(t.Called()) && reads < busiestCluster && write.ReadBack != nil && t.Now() < t.Quiet(); i++ {
+	for i, reads := 0, 0; i < len(t.Called()) && reads < BusiestCluster && write.ReadBack != nil && t.Now() < t.Quiet(); i++ {
 		var isIdle bool
 		if t.Simulator(func() { isIdle = t.isIdleFollower(slices.Index(t.Names, node)) }); !isIdle {
 			me.Call(round, *write.ReadBack, node)

@@ -31,11 +31,14 @@ type standings struct {
 
 	refuses      []bool // for each server, whether it has refused its last write, as a follower does
 	refusesReads []bool // the same for its last read
+
+	servesReads map[string]bool // has the servers that have done so since they were last away
 }
 
 func (t *Traffic) drawCare() {
 	t.isCareful, t.byServer = t.Parts.Sim.Stream("workload/care").Below(0, 4) > 0, map[string]standing{}
 	t.refuses, t.refusesReads = make([]bool, len(t.Servers)), make([]bool, len(t.Servers))
+	t.servesReads = map[string]bool{}
 }
 
 // noteStanding takes a call that has ended.
@@ -93,6 +96,9 @@ func (t *Traffic) TurnsWritesAway(node string) bool {
 func (t *Traffic) noteRead(r client.Result) {
 	if server := slices.Index(t.Names, ops.NodeOf(r.Operation)); server >= 0 { // a redirect may name another host
 		t.refusesReads[server] = r.IsAnswered && (r.Status == history.Fail || r.IsIdle)
+		if r.IsOK() && !t.away[server] {
+			t.servesReads[t.Names[server]] = true
+		}
 	}
 }
 
@@ -106,9 +112,23 @@ func (t *Traffic) isIdleFollower(server int) bool {
 	return t.isFollower(server) && t.hasWritten && t.Now()-t.confirmedAt < t.Pace.Takeover
 }
 
-// busiestCluster is the number of serving servers beyond which a cluster gets no more calls. Each write goes to all servers, so
+// BusiestCluster is the number of serving servers beyond which a cluster gets no more calls. Each write goes to all servers, so
 // the cost of a run would grow with the square of their number.
-const busiestCluster = 5
+const BusiestCluster = 5
+
+// Watched returns the servers for a client that costs too much at all of them: the first leader, and some others.
+func (t *Traffic) Watched() []string {
+	servers := client.BeginningWith(t.FirstConfirmer, t.Names)
+	if len(servers) <= BusiestCluster {
+		return servers
+	}
+	others := servers[1:]
+	first := others[t.Parts.Sim.Stream("workload/watched").Below(0, uint64(len(others)))]
+	return append(client.BeginningWith(first, others)[:BusiestCluster-1], servers[0])
+}
+
+// IsAway reports whether a server is out of touch with a majority.
+func (t *Traffic) IsAway(node string) bool { return t.away[slices.Index(t.Names, node)] }
 
 // slowdownAt returns by which factor the client of a server slows down. During an election, all followers together get
 // the calls of two servers. Otherwise they get a quarter of the calls of one server.
@@ -120,7 +140,7 @@ func (t *Traffic) slowdownAt(server int) int64 {
 	case t.isFollower(server):
 		return max(followers/2, 1)
 	case !t.away[server]:
-		return max(t.serving()/busiestCluster, 1)
+		return max(t.serving()/BusiestCluster, 1)
 	}
 	return 1
 }
