@@ -44,7 +44,7 @@ func (p *planned) applyProcess(n *kernel.Node) {
 	case Leave:
 		p.in.gone[n] = left
 		if n.Alive() {
-			n.Kill()
+			p.in.kill(n)
 			p.changed = true
 		}
 	case Join:
@@ -86,12 +86,22 @@ func (p *planned) restartAtEnd(n *kernel.Node) {
 	})
 }
 
+func (in *Injector) kill(n *kernel.Node) {
+	in.killing = n
+	defer func() { in.killing = nil }() // a kill in the node's own code does not return
+	n.Kill()
+}
+
+// IsKilling tells a [kernel.Lifecycle] that a fault is killing a node. A fault with a trigger does so within an event of that node,
+// so it looks like an exit.
+func (in *Injector) IsKilling(n *kernel.Node) bool { return in.killing == n }
+
 // takeDown kills a node until the end of the fault.
 func (p *planned) takeDown(n *kernel.Node) bool {
 	if !n.Alive() {
 		return false
 	}
-	n.Kill()
+	p.in.kill(n)
 	p.changed = true
 	p.restartAtEnd(n)
 	return true
@@ -153,7 +163,7 @@ func (p *planned) crashLoop(n *kernel.Node) {
 	var crash func(left int64)
 	crash = func(left int64) {
 		if n.Alive() {
-			n.Kill()
+			p.in.kill(n)
 			p.changed = true
 		}
 		if left <= 1 {

@@ -42,6 +42,7 @@ type Injector struct {
 	stoppers []*stopper
 	keptUp   []*kernel.Node // by NeverRestart
 	finished []*kernel.Node // see Finished
+	killing  *kernel.Node   // see IsKilling
 	resolver Resolver
 	limiter  FileLimiter
 	quietAt  time.Duration // 0 for never

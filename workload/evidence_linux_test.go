@@ -236,7 +236,7 @@ func TestFailureNamesItsCause(t *testing.T) {
 		}},
 		{bugs: "unready", says: []string{`the system does not start\n\s*\n.*not ready: no peers`}, isNotSaid: `start: the server does not respond`},
 		{bugs: "refuses", says: []string{
-			`n1 confirmed put\(.*\); no later write succeeded\n.*kill on n1.*\n.*n1 started again`,
+			`n1 confirmed put\(.*\), the last write that succeeded\n.*kill on n1.*\n.*n1 started again`,
 			`n1, 1 time: tolerating a missed ping`,
 			`TestDiary: 2 findings`,
 			`finding \d.*no leader.*; n1 keeps logging: cannot read the term`,

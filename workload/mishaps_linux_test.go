@@ -123,6 +123,28 @@ func TestStaysUp(t *testing.T) {
 	}
 }
 
+// A fault with a trigger kills a server within that server's own event.
+func TestAimedKillIsNoExit(t *testing.T) {
+	for _, killsItself := range []bool{false, true} {
+		want := map[bool]string{true: "n3 has killed itself"}[killsItself]
+		wantVerdict(t, 1, want, func(w *faultline.World) {
+			s := addFronts(w, func(f *front, c command) reply {
+				if killsItself && f.node.Name() == "n3" && len(w.Active()) > 0 {
+					f.node.Kill()
+				}
+				return f.apply(c)
+			})
+			promises := withoutFailover
+			promises.Survives = workload.StaysUp
+			workload.Add(w, promises, s.keys())
+			w.Faults(nil)
+			aimed := killOf("n2")
+			aimed.When = fault.Trigger{Op: "send", After: true, Node: "n2"}
+			w.Script(aimed)
+		})
+	}
+}
+
 // The bug is a store that drops each write whose timestamp is a minute older than the newest.
 func TestWrongClocks(t *testing.T) {
 	setup := func(survives workload.Mishap, trustsClocks bool) func(*faultline.World) {

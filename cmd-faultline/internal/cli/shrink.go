@@ -24,7 +24,7 @@ func shrinkCommand(s *session) *cobra.Command {
 		Args: exactly(1, "the artifact directory"),
 		RunE: func(_ *cobra.Command, args []string) error { return s.shrink(args[0], o) },
 	}
-	c.Flags().DurationVar(&o.budget, "budget", time.Minute, "`TIME`: the most real time to spend")
+	c.Flags().DurationVar(&o.budget, "budget", time.Minute, "`TIME`: about the CPU time to spend")
 	c.Flags().IntVar(&o.parallel, "parallel", 0, "`N`: use N processes; by default one for each processor")
 	c.Flags().BoolVar(&o.quiet, "quiet", false, "do not print the progress")
 	withinFlag(c, &o.within)

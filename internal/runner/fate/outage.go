@@ -53,7 +53,7 @@ func (q *inquiry) tellOnset() {
 	if write == nil {
 		return
 	}
-	q.tell(completionOf(write), nil, "%s confirmed %s; no later write succeeded", write.Node, write.Text)
+	q.tell(completionOf(write), nil, "%s confirmed %s, the last write that succeeded", write.Node, write.Text)
 	if start, ok := q.lastStart(q.Suspects[0]); ok && start.event > write.Return.Event {
 		q.tell(start.moment, nil, "%s started again", start.node)
 	}

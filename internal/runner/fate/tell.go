@@ -101,9 +101,14 @@ func (q *inquiry) describeCopies(v *value, at moment) string {
 }
 
 func (q *inquiry) tellRemoval(v *value, gone sighting) {
-	left := "that was the last copy"
+	left, after := "that was the last copy", gone.order
+	for _, s := range v.sightings { // one outage takes it from several disks
+		if s.time == gone.time {
+			after = max(after, s.order)
+		}
+	}
 	for _, server := range q.Servers {
-		if _, isStored := v.storedAt(server, moment{order: gone.order + 1}); isStored {
+		if _, isStored := v.storedAt(server, moment{order: after + 1}); isStored {
 			left = "other disks still had it"
 		}
 	}

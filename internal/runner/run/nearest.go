@@ -19,10 +19,12 @@ func (f *Fate) Distance(from, until artifact.Duration) (nearest artifact.Duratio
 	return nearest
 }
 
+// MostFaultsInSummary is how many faults the summary of a fate has at most.
+const MostFaultsInSummary = 4
+
 // NearestFaults returns the faults that a summary has: the crashes that its steps speak of, the last crash of its first suspect,
 // and the nearest other faults. omitted counts the rest of the faults before its last step.
 func (f *Fate) NearestFaults(injector *fault.Injector) (nearest []fault.Fault, omitted int) {
-	const most = 4
 	timeOf := func(one fault.Fault) artifact.Duration { return artifact.Duration(injector.FiredAt(one.ID)) }
 	faults := slices.DeleteFunc(slices.Clone(injector.Faults()), func(one fault.Fault) bool {
 		return one.Outcome != fault.Fired || f.IsOverAt(timeOf(one))
@@ -44,8 +46,11 @@ func (f *Fate) NearestFaults(injector *fault.Injector) (nearest []fault.Fault, o
 		}
 		return f.Distance(from, until)
 	}
-	slices.SortStableFunc(faults, func(a, b fault.Fault) int { return cmp.Compare(rank(a), rank(b)) })
-	nearest = faults[:min(len(faults), most)]
+	// Among equals, a fault of some servers says more than a lossy network.
+	slices.SortStableFunc(faults, func(a, b fault.Fault) int {
+		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(min(len(b.Nodes), 1), min(len(a.Nodes), 1)))
+	})
+	nearest = faults[:min(len(faults), MostFaultsInSummary)]
 	return nearest, len(faults) - len(nearest)
 }
 

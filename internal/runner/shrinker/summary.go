@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/shrink"
 )
@@ -22,14 +23,19 @@ func (c *Config) hasSummary() bool { return len(c.Causes) > 0 && !c.IsThorough }
 // decisionShare is the part of the budget for the decisions that are left at the end. They change only the story and the pin.
 const decisionShare = 16
 
-// searchForSummary reduces the faults first, because a restart with fewer faults has other operations and decisions.
+// searchForSummary removes what it can of the faults and the operations, and looks for other runs with fewer faults.
+// Such a run has other operations. So those wait while a run has more faults than a summary shows.
 func (s *Shrinker) searchForSummary(best outcome) outcome {
 	b := s.stepsFrom(best)
-	for b.reduceHastily((*bigSteps).removeFaults); len(b.faults) > 1; b.reduceHastily((*bigSteps).removeFaults) {
+	for b.reduceFaults(); len(b.faults) > 1; b.reduceFaults() {
+		if len(b.faults) <= run.MostFaultsInSummary {
+			b.reduceHastily((*bigSteps).removeOperations)
+		}
 		fewer := b.restartEarly()
 		if fewer.flaky {
 			return outcome{entries: best.entries, before: best.before, flaky: true}
-		} else if fewer.entries == nil {
+		}
+		if fewer.entries == nil {
 			break
 		}
 		b = s.stepsFrom(fewer)
@@ -59,18 +65,24 @@ func (s *Shrinker) stepsFrom(from outcome) *bigSteps {
 func (b *bigSteps) hastily(steps func(*bigSteps)) bool {
 	s, way := b.s, []bigSteps{*b}
 	s.isHasty, b.onGain = true, func() { way = append(way, *b) }
-	s.unchecked[string(b.schedule().Encode())] = true
+	s.known[string(b.schedule().Encode())] = shrink.Same
 	steps(b)
 	s.isHasty, b.onGain = false, nil
 	clear(s.unchecked)
 
 	hasSlipped := func(i int) bool { return s.test(way[i].schedule()) != shrink.Same }
 	last := len(way) - 1
-	if last == 0 || !hasSlipped(last) {
+	if last == 0 || s.Abandoned != "" || !hasSlipped(last) {
 		return true
 	}
 	*b = way[sort.Search(last-1, func(i int) bool { return hasSlipped(i + 1) })]
-	b.onGain, s.leastCost = nil, 0
+	b.onGain = nil
+	if sufficient := way[last].faults; len(sufficient) > 0 && len(sufficient) <= run.MostFaultsInSummary {
+		b.leads.faults = nil // they fail the same check, so they are the best guess for a restart
+		for _, e := range sufficient {
+			b.leads.faults = append(b.leads.faults, e.fault.ID)
+		}
+	}
 	return false
 }
 
@@ -81,8 +93,19 @@ func (b *bigSteps) reduceHastily(steps func(*bigSteps)) {
 	}
 }
 
+// reduceFaults leaves half of the budget to the later steps.
+func (b *bigSteps) reduceFaults() {
+	b.s.budget.reserve = b.s.budget.left / 2
+	b.reduceHastily((*bigSteps).removeFaults)
+	b.s.budget.reserve = 0
+}
+
+// removeFaults first tries two classes of other items, because all later runs are much cheaper without them.
 func (b *bigSteps) removeFaults() {
 	b.tryWithoutChoices()
+	if len(b.faults) > 1 && len(b.leads.operations) > 0 && !b.tryOnly(b.leads.names) {
+		b.tryOnly(func(e item) bool { return b.leads.names(e) || b.leads.unrelated(e) == "" })
+	}
 	b.remove(faultsOf, b.leads.names, b.leads.late, item.kind)
 	b.remove(faultsOf, nil)
 }
@@ -100,6 +123,12 @@ func (b *bigSteps) removeOperations() {
 }
 
 func (b *bigSteps) tryWithoutChoices() { b.try(func(b *bigSteps) { b.choices = nil }) }
+
+// tryOnly removes the operations that are not to be kept, if the run still fails then.
+func (b *bigSteps) tryOnly(isKept func(item) bool) bool {
+	kept := slices.DeleteFunc(slices.Clone(b.operations), func(e item) bool { return !isKept(e) })
+	return b.try(func(b *bigSteps) { b.operations = kept })
+}
 
 // endEarly ends the faults right after the last item that is left.
 func (b *bigSteps) endEarly() {
@@ -153,16 +182,19 @@ func (b *bigSteps) whileGaining() func() bool {
 }
 
 // restartEarly looks for a run with fewer faults, in which clients do what they like. It takes the faults that the summary names,
-// and moves them to the beginning. It does as much work as the search has done so far, and returns the first run that it finds.
+// and moves them to the beginning. It does up to as much work as the search has done so far, and returns the first run that it finds.
 func (b *bigSteps) restartEarly() outcome {
 	s, left := b.s, b.s.restoreStrength(b.schedule().Faults)
+	if len(left) < 2 {
+		return outcome{}
+	}
 	var named []fault.Fault
 	for _, id := range b.leads.faults {
 		if i := slices.IndexFunc(left, func(f fault.Fault) bool { return f.ID == id }); i >= 0 {
 			named = append(named, left[i])
 		}
 	}
-	if len(named) < 2 {
+	if len(named) == 0 {
 		named = left
 	}
 	var sets [][]fault.Fault

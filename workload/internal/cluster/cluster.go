@@ -126,7 +126,7 @@ func (w watcher) NodeChanged(n *kernel.Node, change kernel.Change) {
 		w.noteFirstStart(n)
 	case change == kernel.Killed || change == kernel.PowerLost:
 		w.history.AddCrash(at)
-		if change == kernel.Killed && w.Parts.Sim.Current() == n {
+		if change == kernel.Killed && w.Parts.Sim.Current() == n && !w.Injector().IsKilling(n) {
 			w.exits[n] = at.Time
 			w.judgeExit(n)
 		}
