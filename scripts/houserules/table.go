@@ -50,7 +50,7 @@ var table = map[string]moduleRule{
 		siblings: []string{"internal", "kernel", "simnet", "simdisk"},
 	},
 	"simgo/grpctest": {
-		siblings: []string{"kernel", "fault", "history", "check", "faultline", "workload"},
+		siblings: []string{"internal", "kernel", "fault", "history", "check", "faultline", "workload"},
 		external: []string{"golang.org/x/sys", "google.golang.org/grpc", "google.golang.org/protobuf"},
 	},
 	"internal/runner": {

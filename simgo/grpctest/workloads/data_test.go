@@ -22,6 +22,8 @@ type response struct {
 	Number int64
 	List   []string
 	Steps  []workload.Step
+
+	Changes []workload.Change `json:",omitempty"`
 }
 
 // refusal returns the status that promises that a request has had no effect.
@@ -91,6 +93,8 @@ func (d *data) apply(r request) (out response, err error) {
 	case "publish":
 		out.Number = int64(len(d.changes) + 1)
 		d.changes = append(d.changes, workload.Change{Position: out.Number, Key: r.Key, Value: r.Value})
+	case "poll":
+		out.Changes = slices.Clone(d.changes[min(int(r.From-1), len(d.changes)):])
 	case "transact":
 		out.Steps = d.transact(r.Steps)
 	}

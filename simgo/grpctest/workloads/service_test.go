@@ -64,6 +64,9 @@ func connect(c workload.Call) (*grpc.ClientConn, error) {
 }
 
 func call(c workload.Call, r request) (out response, err error) {
+	if isCallback(c) {
+		return send(c, r)
+	}
 	conn, err := connect(c)
 	if err != nil {
 		return out, err
@@ -75,6 +78,9 @@ func call(c workload.Call, r request) (out response, err error) {
 }
 
 func subscribe(c workload.Call, from int64, deliver func(workload.Change)) error {
+	if isCallback(c) {
+		return poll(c, from, deliver)
+	}
 	conn, err := connect(c)
 	if err != nil {
 		return err

@@ -3,6 +3,7 @@ package workloads
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net"
 	"os"
 	"slices"
@@ -58,17 +59,24 @@ type store struct {
 	hasSaved map[string]bool  // the server's file has been durable
 }
 
-// addStore adds three servers.
-func addStore(w *faultline.World, planted bug) (*store, []*faultline.Node) {
+func newStore(w *faultline.World, planted bug, servers int) *store {
 	s := &store{
 		bug:      planted,
 		world:    w,
 		agreed:   newData(),
 		applied:  map[string]bool{},
-		members:  []string{"n1", "n2", "n3"},
 		own:      map[string]*data{},
 		hasSaved: map[string]bool{},
 	}
+	for i := range servers {
+		s.members = append(s.members, fmt.Sprint("n", i+1))
+	}
+	return s
+}
+
+// addStore adds three servers.
+func addStore(w *faultline.World, planted bug) (*store, []*faultline.Node) {
+	s := newStore(w, planted, 3)
 	nodes := w.GoServers(len(s.members), s.program("v1"))
 	for _, n := range nodes {
 		n.Watch(s)
