@@ -105,6 +105,39 @@ func TestProbeMeetsTheTakeover(t *testing.T) {
 	}
 }
 
+// Any server may be the one that takes over, so no server may be left out in every seed.
+func TestSeedsProbeEachServerOfALargeCluster(t *testing.T) {
+	const servers, seeds = 12, 12
+	kill := killOf("n1")
+	seedsWith := map[string]int{}
+	for seed := range uint64(seeds) {
+		var probed map[string]bool
+		_, err := faultline.Once(faultline.Options{Duration: 5 * time.Second}, seed+1, func(w *faultline.World) {
+			probed = map[string]bool{}
+			s := addManyFronts(w, servers, func(f *front, c command) reply {
+				if strings.HasPrefix(f.client, "probe-") && f.now() > kill.At && f.now() < kill.At+kill.For {
+					probed[f.node.Name()] = true
+				}
+				return f.apply(c)
+			})
+			workload.Add(w, withoutFailover, s.keysWithoutDeletes())
+			w.Faults(nil)
+			w.Script(kill)
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		for server := range probed {
+			seedsWith[server]++
+		}
+	}
+	for i := 2; i <= servers; i++ {
+		if n := seedsWith[fmt.Sprint("n", i)]; n == 0 || n == seeds {
+			t.Errorf("%d of %d seeds probe n%d during the outage; want some of them", n, seeds, i)
+		}
+	}
+}
+
 // Eight cores of twelve servers can leave out each pair, if each lacks five. The baseline may need a few more.
 func TestBaselineCoversManyServersWithFewCores(t *testing.T) {
 	var seen pauseCounter

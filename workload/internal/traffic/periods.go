@@ -179,11 +179,13 @@ func (t *Traffic) keepsLock() bool {
 	return t.period > 1 && !t.isFinal && !isHeldTooLong && t.Parts.Sim.Again(t.draws.Derive("lock")).Below(t.period, 2) == 0
 }
 
-// probeAll gives the probing clients a round. If many servers have served reads since they were last away, those take turns.
+// probeAll gives the probing clients a round. If many servers have served reads since they were last away, a random
+// part of those gets it.
 func (t *Traffic) probeAll() {
 	turns := uint64(max(len(t.servesReads)/BusiestCluster, 1))
+	turn := t.Parts.Sim.Again(t.draws.Derive("probes")).Below(t.period, turns)
 	for server, node := range t.Names {
-		if !t.servesReads[node] || (uint64(server)+t.period)%turns == 0 {
+		if !t.servesReads[node] || uint64(server)%turns == turn {
 			t.probes[server] = 1
 		}
 	}
