@@ -135,6 +135,8 @@ type Cluster struct {
 	HasListedOperations bool
 	// MayStall says that the test expects no takeover.
 	MayStall bool `json:",omitempty"`
+	// Needed has the servers that nothing replaces, as the test has declared.
+	Needed []string `json:",omitempty"`
 	// ShardTakeover is how long the slowest shard needs to replace a server. It is 0 unless shards fail over separately.
 	ShardTakeover time.Duration `json:",omitempty"`
 	// ClientPause is the mean time between two operations of a client at full speed. It is 0 if that is not known.

@@ -21,6 +21,7 @@ type Workload struct {
 	// These fields become those of [Cluster].
 	Writes        takeover.Writes
 	MayStall      bool
+	Needed        []string
 	ShardTakeover time.Duration
 	ClientPause   time.Duration
 	// Takeover sets the pace of the default rules, see [fault.Rules.AtPace].

@@ -23,6 +23,7 @@ type coverage struct {
 	isLimited    bool          // a written rule limits the length of every fault
 	hasLong      bool          // the rules allow long outages
 	mayStall     bool          // the test expects no takeover
+	needed       []string      // the servers for which it expects none
 	isTimed      bool          // FAULTLINE_FOR replaces the budget
 
 	servers       []string
@@ -44,7 +45,10 @@ func (c *coverage) addBase(o *Observation, failed bool) {
 	c.count(failed)
 	c.isNewSeed = true
 	if o != nil && len(o.Takedowns) > 0 {
-		c.servers, c.mayStall = serversOf(o.Takedowns), o.Cluster != nil && o.Cluster.MayStall
+		c.servers = serversOf(o.Takedowns)
+		if o.Cluster != nil {
+			c.mayStall, c.needed = o.Cluster.MayStall, o.Cluster.Needed
+		}
 		c.isLimited = !slices.ContainsFunc(o.Takedowns, func(t Takedown) bool { return t.For.Max == 0 && !t.IsCore })
 		c.hasLong = slices.ContainsFunc(o.Takedowns, func(t Takedown) bool { return t.IsLong })
 	}
@@ -78,7 +82,7 @@ func (c *coverage) addProbe(probe Case, o *Observation) {
 	if c.isNewSeed {
 		c.probedSeeds, c.isNewSeed = c.probedSeeds+1, false
 	}
-	if c.probes++; o.IsStalled {
+	if c.probes++; o.IsStalled && !slices.Contains(c.needed, probe.Victim) {
 		c.stalledProbes++
 		c.irreplaceable = probe.Victim
 	}

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/search"
 )
 
@@ -31,6 +32,17 @@ func TestNoWarningIfNoTakeoverIsExpected(t *testing.T) {
 		c := coverage{servers: []string{"n1", "n2"}, probes: 2, probedSeeds: 1, stalledProbes: 1, made: 3, irreplaceable: "n1", mayStall: mayStall}
 		if got := c.account().Warnings; len(got) != want {
 			t.Errorf("if the test may stall (%v), the warnings are %q; want %d", mayStall, got, want)
+		}
+	}
+}
+
+func TestNoWarningForADeclaredCoordinator(t *testing.T) {
+	for victim, want := range map[string]int{"n1": 0, "n2": 1} {
+		var c coverage
+		c.addBase(&Observation{Takedowns: []Takedown{{Victim: "n1"}, {Victim: "n2"}}, Cluster: &run.Cluster{Needed: []string{"n1"}}}, false)
+		c.addProbe(Case{Victim: victim}, &Observation{IsStalled: true})
+		if got := c.account().Warnings; len(got) != want {
+			t.Errorf("if nothing replaces %s, the warnings are %q; want %d", victim, got, want)
 		}
 	}
 }

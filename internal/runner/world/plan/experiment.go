@@ -97,7 +97,8 @@ func (p *Plan) cluster() run.Cluster {
 		c.Allowed = p.injector.Allowances(p.rules)
 	}
 	if w := p.Workload; w != nil {
-		c.Writes, c.MayStall, c.ShardTakeover, c.ClientPause = w.Writes, w.MayStall, w.ShardTakeover, w.ClientPause
+		c.Writes, c.ShardTakeover, c.ClientPause = w.Writes, w.ShardTakeover, w.ClientPause
+		c.MayStall, c.Needed = w.MayStall, w.Needed
 		if len(c.Allowed) > 0 {
 			c.Allowed = append(c.Allowed, w.CoreAllowances()...)
 		}
