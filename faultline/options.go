@@ -19,7 +19,8 @@ import (
 
 // Options says how the seeds of a test are run. The zero value is useful.
 type Options struct {
-	// Duration is the virtual time of each run. 0 means 10 seconds.
+	// Duration is the virtual time of each run. 0 means 10 seconds, or a year for [Test]. A scenario then takes what its steps
+	// need, and a workload what its first run has measured.
 	Duration time.Duration
 	// Start is what wall clocks show when a run begins, in the years 1970 to 2150. The zero value
 	// means midnight UTC on January 1, 2000, or on January 1, 2026 for [Test] and for a world
@@ -30,6 +31,7 @@ type Options struct {
 	VaryStart bool
 	// Seeds is the number of seeds, which then all run in the test's own process. 0 means as many as fit into the
 	// budget, which FAULTLINE_BUDGET sets; see docs/ci.md. Under go test -short, 0 means 5.
+	// Fewer than 20 seeds turn off the systematic searches.
 	Seeds int
 	// Preemptions makes [TestWith] run all schedules with up to that many preemptions, and fail if that is not
 	// possible. 0 means as many as the budget of work allows. [Run] rejects it.
@@ -45,10 +47,10 @@ type Options struct {
 	BaseSeed uint64
 	// KeepGoing continues with the remaining seeds after a failure. Later calls of t.Error
 	// are not detected, because the test is already marked as failed. A test that leaves Seeds at 0
-	// goes on after most failures without it.
+	// goes on after most failures without it, and so does a scenario. A hang ends the test in any case.
 	KeepGoing bool
 	// QuietFor is the length of the quiet phase at the end of each run, when all faults are
-	// over and all nodes run. 0 means a quarter of Duration; negative means none.
+	// over and all nodes run. 0 means a quarter of Duration, or 10 seconds for a scenario; negative means none.
 	// [World.ReadBack] makes it longer if it needs more time.
 	QuietFor time.Duration
 	// ReadyWithin is the virtual time that start-up may take, see [World.Ready]. 0 means a minute.
@@ -81,16 +83,16 @@ type Options struct {
 	Disk simdisk.Config
 	// MaxEvents is the largest number of events of a run; more fail it. 0 means 5 million.
 	MaxEvents uint64
-	// Timeout is the real time after which an event or a check is reported as hanging. 0 means 20 seconds. The checkers of the module check may
-	// take 15 times as long.
+	// Timeout is the real time after which an event or a check is reported as hanging. 0 means 20 seconds.
+	// Ordinary programs get half of it. The checkers of the module check may take 15 times as long.
 	Timeout time.Duration
 	// ShrinkBudget is about the CPU time for shrinking a failure. It is counted in simulated work, so the result
-	// is the same on every machine. A watchdog stops shrinking after twice that CPU time, and the output then says so.
-	// 0 means 40 seconds, and a negative value turns shrinking off.
+	// is the same on every machine. A watchdog stops shrinking after twice that CPU time, or 20 times that real time, and the output
+	// then says so. 0 means 40 seconds, or 10 for each finding of a scenario. A negative value turns shrinking off.
 	ShrinkBudget time.Duration
 	// Artifacts is the directory for the artifact directories of failing seeds. Empty means [artifact.DefaultRoot], which is
 	// "faultline" in the system's directory for temporary files unless that
-	// belongs to another user; "off" writes none.
+	// belongs to another user; "off" writes none. Artifacts do not expire.
 	Artifacts string
 
 	hasDefaultLengths bool // neither Duration nor QuietFor was set

@@ -36,7 +36,8 @@ type Backup struct {
 
 	// To is a spare that the backups are restored to, see [faultline.Command.Spare]. For each restore it starts with an empty
 	// disk, which has only the full backup in the file /backups/0, and its incremental backups in /backups/1 and so on.
-	// [faultline.Command.BeforeEachStart] can run a tool on them. To is nil if the system restores beside its live data.
+	// [faultline.Command.BeforeEachStart] can run a tool on them. A callback node leaves out the first slash.
+	// To is nil if the system restores beside its live data.
 	To *faultline.Node
 	// Restore loads a full backup and its incremental backups at c.Node. That is To, or else the server that has taken the last of
 	// them. A success says that the data is there. It may be nil.

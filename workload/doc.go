@@ -35,9 +35,29 @@
 // accepts writes. They send bursts to both sides of a partition, and probe a server when it takes over or returns.
 //
 // After the faults only a quorum heals, and one patient client must read and write every key. Then all servers heal, and must
-// agree. Each wait ends after 15 minutes, or after [Options.Within].
+// agree. Each wait ends after 15 minutes, or after [Options.Within]. That deadline begins anew with each success, and the client
+// pauses ever longer, so a rate limit is no stall.
+//
+// Half of the runs have such a core, and the first run tries each server and each pair outside of it. A core often needs the
+// server that was away. It can mix two versions, or follow the removal of a member. A server stays outside only through a kind of
+// fault that the test has.
+//
+// The first run adds one demand. A server may turn a call away only with a redirect to a server that serves it, or as some server
+// did in that run for five seconds. Two such responses are alike if they have the same HTTP status, or else the same error apart
+// from numbers and the names of servers.
 //
 // The file docs/workloads.md of the repository is the guide.
+//
+// # Large values
+//
+// Few values are large, and none is larger than the first run can write. A value that the system confirms must be readable.
+// Values stay at 64 KiB if idle servers copy them every few seconds, as with gossip. If each call copies them, as a read of a
+// whole log does, they come only near the end of a run. [Options.LargestValue] holds in both cases.
+//
+// Small seeds write no large value. A search that begins with small seeds repeats the first run later, to find the limit.
+//
+// A transaction gives each large value a key of its own. A member of a set is only as large as a cursor can be. The first run
+// cannot try that for an encoded cursor, so the system must accept each cursor that it returns.
 //
 // # Limits
 //

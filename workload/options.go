@@ -31,9 +31,8 @@ type Options struct {
 	// hide a follower's damage. It must not change the state.
 	State func(c Call) (string, error)
 
-	// LargestValue is the most bytes that a value, or a member of a [Set], has. Only a few values are large, and
-	// none is larger than the first run can write. A value that the system confirms must be readable. 0 means 2 MiB, or less if the system keeps copying its values.
-	// With 256 or less, all values are short.
+	// LargestValue is the most bytes that a value, or a member of a [Set], has. With 256 or less, all values are short.
+	// 0 means 2 MiB, or less if the system keeps copying its values. The section "Large values" of this package has the rules.
 	LargestValue int
 
 	// Takeover is how long the other servers need to replace a server that has fallen silent. The pace of the
@@ -111,7 +110,8 @@ const (
 	// wrong from a start of the server on. All other promises must hold.
 	WrongClocks
 	// SmallDisk leaves little room on the disk of one server. That server may refuse writes or exit. It loses nothing, and serves
-	// again once there is room. An [Admin] that fails for lack of room must not leave files behind that keep the disk full.
+	// again once there is room. The first run gives each [Admin] half of the room that it needs. If it then fails, its new files must
+	// not keep the disk full.
 	SmallDisk
 	// StaysUp promises that no mishap ends a server. An exit with a code other than 0 fails the run, unless that server's own
 	// disk has failed, or it is no member. A server may end with the code 143 of SIGTERM. A callback node must not kill itself.

@@ -1,15 +1,3 @@
-// Package mutate says how strong a test is. It plants mistakes in the code under test, one at a time, and counts those that
-// the test catches.
-//
-//  1. Find. load.go checks the types of the packages, and operators.go picks their mutants.
-//  2. Build. rewrite.go puts each mutant behind a switch, and build.go makes one binary that has them all.
-//  3. Record. reference.go runs each test with all switches off, and learns which runs reach which switch.
-//  4. Compare. compare.go repeats single runs in the processes of repeater.go, and finds the mutants that have an effect.
-//  5. Judge. judge.go runs the test with each of those mutants, and group.go with all others at once. The runner skips
-//     the runs that would not change.
-//  6. Report. summary.go, page.go and json.go write the verdicts.
-//
-// The package knows a test only as a process, see protocol.Mutation.
 package mutate
 
 import (

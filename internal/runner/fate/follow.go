@@ -1,6 +1,3 @@
-// Package fate says why a run has broken a promise of a workload. Each value of a workload is unique, so its bytes show where
-// it is in an unmodified cluster. A [Follower] watches a replay of the failed run for the values of its violations, and then
-// judges what has become of them. A search pays nothing for this while its runs pass.
 package fate
 
 import (

@@ -1,11 +1,3 @@
-// Package failovers is the search of failovers. Its table says which server is taken away, how, when, for how long, and
-// what follows.
-//
-// The search observes its lengths. A run without faults shows when clients work. A probe then keeps a server away, and
-// shows how long the others need to take over. The other runs repeat the seed up to their first fault, so the same
-// server leads then. From there on they draw from a seed of their own.
-//
-// With a workload, a [Chain] plays several cases in one run.
 package failovers
 
 import (
