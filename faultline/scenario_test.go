@@ -397,6 +397,7 @@ func stateScenarios() map[string]scenario {
 			cluster(w, nil)
 			w.parts.Declare(&run.Workload{ // the first seed of a workload runs again after other seeds
 				Soaks:          func() int { return 0 },
+				Needed:         func() []string { return nil },
 				Budget:         time.Second,
 				Rules:          func() fault.Rules { return nil },
 				CoreAllowances: func() []fault.Allowance { return nil },

@@ -4,9 +4,11 @@ import (
 	"os"
 	"os/exec"
 	"regexp"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
 	"github.com/hmdsefi/faultline/workload"
 )
@@ -39,4 +41,28 @@ func TestFewSeedsSayThatTheFirstRoundIsNotComplete(t *testing.T) {
 		return
 	}
 	wantOutput(t, childOutput("^"+t.Name()+"$"), "the first round of the failovers is not complete", "\nPASS\n")
+}
+
+func TestDeclaredStallGetsNoWarning(t *testing.T) {
+	for name, c := range map[string]struct {
+		blueprint blueprint
+		needs     workload.Needs
+	}{
+		"server": {blueprint{fixedLeader: true}, workload.Needs{Servers: []string{"n1"}}},
+		"quorum": {blueprint{fixedLeader: true}, workload.Needs{Quorum: 3}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if os.Getenv("IS_CHILD") != "" {
+				faultline.Run(t, faultline.Options{Seeds: 20}, func(w *faultline.World) {
+					workload.Add(w, workload.Options{Takeover: time.Second}, append(addCallbackFleet(w, c.blueprint), c.needs)...)
+					w.Faults(fault.Default().Only(fault.Pause))
+				})
+				return
+			}
+			output := childOutput("^" + t.Name() + "$")
+			if wantOutput(t, output, " failovers in ", "\nPASS\n"); strings.Contains(output, "no takeover happened") {
+				t.Errorf("the test gets a warning of what it has declared:\n%s", output)
+			}
+		})
+	}
 }

@@ -129,10 +129,7 @@ func (t *test) declare(v *verdict) {
 	d, seen, pace := &t.declared, t.lessons, t.clients.Pace
 	d.Budget, d.Promises = defaultBudget, t.demands()
 	d.MayStall, d.ShardTakeover, d.ClientPause = !t.Spec.Progress, seen.ShardTakeover, traffic.FullSpeed*pace.Tick
-	for _, need := range t.Spec.Needs {
-		d.Needed = append(d.Needed, need.Servers...)
-	}
-	d.FirstWrite, d.Takeover = seen.Start, pace.Takeover
+	d.FirstWrite, d.Takeover, d.Needed = seen.Start, pace.Takeover, t.Needed
 	if plan := t.Parts.Plan; !plan.IsDefault { // a run that the test has made short still gets its faults
 		d.Takeover = min(d.Takeover, (plan.Quiet-plan.AssumedReady())/client.TakeoversPerRun)
 	}

@@ -135,7 +135,7 @@ type Cluster struct {
 	HasListedOperations bool
 	// MayStall says that the test expects no takeover.
 	MayStall bool `json:",omitempty"`
-	// Needed has the servers that nothing replaces, as the test has declared.
+	// Needed has the servers that nothing has to replace, by what the test declares.
 	Needed []string `json:",omitempty"`
 	// ShardTakeover is how long the slowest shard needs to replace a server. It is 0 unless shards fail over separately.
 	ShardTakeover time.Duration `json:",omitempty"`

@@ -21,7 +21,6 @@ type Workload struct {
 	// These fields become those of [Cluster].
 	Writes        takeover.Writes
 	MayStall      bool
-	Needed        []string
 	ShardTakeover time.Duration
 	ClientPause   time.Duration
 	// Takeover sets the pace of the default rules, see [fault.Rules.AtPace].
@@ -33,6 +32,8 @@ type Workload struct {
 	Rules func() fault.Rules
 	// CoreAllowances returns the ways in which a search may keep a server outside of the core.
 	CoreAllowances func() []fault.Allowance
+	// Needed returns [Cluster.Needed].
+	Needed func() []string
 	// Soaks returns how many outages a search for leaks can ask for, see [Conditions.Soak].
 	Soaks func() int
 

@@ -72,6 +72,16 @@ func (c *Cluster) Unfit() []*kernel.Node {
 	})
 }
 
+// Needed returns the servers that some workload cannot do without.
+func (c *Cluster) Needed() (names []string) {
+	for _, server := range c.All() {
+		if len(c.Served([]*kernel.Node{server})) < len(c.Workloads) {
+			names = append(names, server.Name())
+		}
+	}
+	return names
+}
+
 // Outsiders returns the servers that a fault keeps outside of the core now.
 func (c *Cluster) Outsiders() (servers []*kernel.Node) {
 	for _, f := range c.Injector().Active() {

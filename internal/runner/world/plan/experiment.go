@@ -98,7 +98,7 @@ func (p *Plan) cluster() run.Cluster {
 	}
 	if w := p.Workload; w != nil {
 		c.Writes, c.ShardTakeover, c.ClientPause = w.Writes, w.ShardTakeover, w.ClientPause
-		c.MayStall, c.Needed = w.MayStall, w.Needed
+		c.MayStall, c.Needed = w.MayStall, w.Needed()
 		if len(c.Allowed) > 0 {
 			c.Allowed = append(c.Allowed, w.CoreAllowances()...)
 		}
