@@ -84,12 +84,14 @@ const (
 	StatFile      InputOp = "stat"
 )
 
-// ReadInputs reads a list of [InputsVariable].
+// ReadInputs reads a list of [InputsVariable], and returns each input once. The file can repeat an entry. A caller that
+// looks up each variable adds to the file, so it would double those repeats each time.
 func ReadInputs(file string) (list []Input, err error) {
 	text, err := os.ReadFile(file)
+	isListed := map[string]bool{}
 	for entry := range strings.SplitSeq(string(text), "\x00") {
-		if op, name, ok := strings.Cut(entry, " "); ok {
-			list = append(list, Input{InputOp(op), name})
+		if op, name, ok := strings.Cut(entry, " "); ok && !isListed[entry] {
+			list, isListed[entry] = append(list, Input{InputOp(op), name}), true
 		}
 	}
 	return list, err
@@ -131,7 +133,7 @@ func InputFiles(file string) (names []string, err error) {
 		}
 	}
 	slices.Sort(names)
-	return slices.Compact(names), err
+	return names, err
 }
 
 // commonVariable matches variables that the standard library and faultline read, and that do not decide a run.
@@ -157,7 +159,7 @@ func variablesOf(op InputOp) (names []string) {
 		names = slices.DeleteFunc(names, func(name string) bool { return name == "PGHOST" || name == "PGPORT" })
 	}
 	slices.Sort(names)
-	return slices.Compact(names)
+	return names
 }
 
 // FilesRead returns the sorted paths of the real files that the test or its programs have opened. Only a
