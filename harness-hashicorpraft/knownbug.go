@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -24,6 +25,7 @@ const (
 	compactedPeer  knownBug = "compacted-peer"
 	stuckPipeline  knownBug = "stuck-pipeline"
 	lateSnapshot   knownBug = "late-snapshot"
+	stuckCandidate knownBug = "stuck-candidate"
 	sealedLog      knownBug = "sealed-log"
 )
 
@@ -96,4 +98,21 @@ func (s newerSnapshots) Create(version raft.SnapshotVersion, index, term uint64,
 		return nil, fmt.Errorf("%s: it is at %d, and the member's latest is at %d", olderSnapshot, index, known[0].Index)
 	}
 	return s.SnapshotStore.Create(version, index, term, members, membersIndex, t)
+}
+
+// candidateGuard is the workaround for [stuckCandidate]. It ends the process if a snapshot gives a candidate a leader.
+type candidateGuard struct {
+	raft.SnapshotStore
+
+	member *atomic.Pointer[raft.Raft] // has nil while the member starts
+}
+
+// Create implements [raft.SnapshotStore].
+func (g candidateGuard) Create(version raft.SnapshotVersion, index, term uint64, members raft.Configuration, membersIndex uint64, t raft.Transport) (raft.SnapshotSink, error) {
+	if r := g.member.Load(); r != nil && r.State() == raft.Candidate {
+		if leader, _ := r.LeaderWithID(); leader != "" {
+			os.Exit(1)
+		}
+	}
+	return g.SnapshotStore.Create(version, index, term, members, membersIndex, t)
 }

@@ -15,7 +15,7 @@ import (
 
 // TestKnownBugs searches the cluster without the workarounds that RAFT_EXPOSE lists, so it fails.
 func TestKnownBugs(t *testing.T) {
-	known := []knownBug{fastHeartbeats, stuckTransfer, snapshotLoop, compactedPeer, stuckPipeline, lateSnapshot, sealedLog}
+	known := []knownBug{fastHeartbeats, stuckTransfer, snapshotLoop, compactedPeer, stuckPipeline, lateSnapshot, stuckCandidate, sealedLog}
 	var exposed []knownBug
 	for name := range strings.FieldsFuncSeq(os.Getenv("RAFT_EXPOSE"), func(r rune) bool { return r == ',' }) {
 		if exposed = append(exposed, knownBug(name)); !slices.Contains(known, knownBug(name)) {

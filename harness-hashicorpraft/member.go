@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"os"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -62,6 +63,10 @@ func (m *member) main() {
 	if m.bugs.avoids(lateSnapshot) {
 		snapshots = newerSnapshots{snapshots}
 	}
+	var started atomic.Pointer[raft.Raft]
+	if m.bugs.avoids(stuckCandidate) {
+		snapshots = candidateGuard{snapshots, &started}
+	}
 	port := raftPort
 	if known, err := snapshots.List(); m.bugs.newPort && err == nil && len(known) > 0 {
 		port = ":7001"
@@ -76,6 +81,7 @@ func (m *member) main() {
 	}
 	m.raft, err = raft.NewRaft(m.settings.config(m.name), m.machine, log, store, snapshots, network)
 	check(err)
+	started.Store(m.raft)
 	if m.bugs.avoids(snapshotLoop) {
 		m.machine.beforeInstall.Store(new(tail{store, snapshots}.restartIfStale))
 	}
