@@ -63,12 +63,14 @@ func TestGrowth(t *testing.T) {
 	for _, c := range []struct {
 		name      string
 		without   workload.Promise
+		maxEvents uint64
 		onLoss    func(n int)
 		onRequest func()
 		want      []string
 	}{
 		{name: "leaks", onLoss: leakAll, want: []string{"nothing grows with the faults", "with cuts of the leader", "workload.Cleanup",
 			"  goroutines of growth_linux_test.go:", "  connections of growth_", "  open files of growth_", "  files of growth_"}},
+		{name: "a busy system", onLoss: func(int) { startSleeper(forever) }, maxEvents: 20_000, want: []string{"goroutines pile up"}},
 		{name: "by design", onLoss: leakAll, without: workload.Cleanup},
 		{name: "a pool", onLoss: fillPool},
 		{name: "a long timeout", onLoss: func(int) { startSleeper(10 * time.Minute) }},
@@ -79,7 +81,7 @@ func TestGrowth(t *testing.T) {
 			if c.onRequest == nil {
 				c.onRequest = func() {}
 			}
-			got := failureOfSoak(t, watchingPeers(workload.Options{Without: c.without}, c.onLoss, c.onRequest))
+			got := failureOfSoak(t, c.maxEvents, watchingPeers(workload.Options{Without: c.without}, c.onLoss, c.onRequest))
 			for _, want := range c.want {
 				if !strings.Contains(got, want) {
 					t.Errorf("the failure is %q; want %q in it", got, want)
@@ -93,11 +95,11 @@ func TestGrowth(t *testing.T) {
 }
 
 // failureOfSoak replays the first soak run. It returns its check and its message, or "".
-func failureOfSoak(t *testing.T, setup func(*faultline.World)) string {
+func failureOfSoak(t *testing.T, maxEvents uint64, setup func(*faultline.World)) string {
 	t.Helper()
 	schedule := &fault.Schedule{Seed: 1, Quiet: time.Second, Duration: 2 * time.Second, Revision: fault.Revision,
 		Choices: []kernel.Choice{{Point: "setup/repeated outage", Value: 1}}}
-	out, err := faultline.Replay(faultline.Options{}, schedule, setup)
+	out, err := faultline.Replay(faultline.Options{MaxEvents: maxEvents}, schedule, setup)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -25,17 +25,18 @@ func Record(rn Runner, r run.Config, x *run.Result) *run.Result {
 	r = Recording(r)
 	r.Patience = x.Patience
 	r.Follow = x.Violations
+	isTooLong := x.Failure.Kind == failure.KindLimit || x.IsOverlong
 	switch {
 	case x.InFinalCheck, failure.IsDataRace(x.Failure):
 		r.Limit = x.Begun
 	case hung:
 		r.Limit = x.Begun - 1
-	case x.Failure.Kind == failure.KindLimit:
+	case isTooLong:
 		r.Limit = min(x.Begun, limitTrace) // the beginning shows what multiplies
 	}
 	full := rn.Execute(r)
 	switch {
-	case full.TimeoutReason != "" || x.Failure.Kind == failure.KindDeterminism || x.Failure.Kind == failure.KindLimit:
+	case full.TimeoutReason != "" || x.Failure.Kind == failure.KindDeterminism || isTooLong:
 	case hung:
 		x.Failure.Time = full.End.Time
 		if n := full.Next; n.Known && !x.InFinalCheck {

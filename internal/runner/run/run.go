@@ -41,6 +41,7 @@ type Result struct {
 	Violations    []Violation     // all that a workload has found wrong, beginning with the failure
 	Fates         []Fate          // of those violations; nil until a replay has followed their values
 	FollowWork    time.Duration   // of that replay
+	IsOverlong    bool            // it has had more events than Options.MaxEvents, as a soak run may
 	WasOverdue    bool            // the system was slow to recover, so [Config.Patience] could have ended the run
 
 	IsBaseline      bool            // the run is the first run of a workload, see [Config.OfBaseline]

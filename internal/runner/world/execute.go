@@ -256,6 +256,7 @@ func (e *execution) result() *Result {
 	x.Begun, x.Next = e.Sim.Event(), e.next
 	x.End = e.soFar()
 	e.dateBack(x)
+	x.IsOverlong = x.End.Events > e.recipe.Options.MaxEvents
 	return x
 }
 

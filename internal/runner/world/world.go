@@ -81,12 +81,12 @@ type World struct {
 	Debugger *stops.Session // nil except in faultline debug
 
 	Descriptions []string // of what the setup has drawn
-	MaxEvents    uint64   // that the test allows a run
 
 	// IsBusy keeps the run going beyond its end, while a check is at work. It may be nil.
 	IsBusy func() bool
 
 	failStops []func(n *kernel.Node, message string) bool
+	maxEvents uint64 // that the test allows a run; 0 if the recipe has a limit of its own
 
 	stage
 }
@@ -94,6 +94,14 @@ type World struct {
 // Declare tells the runner of the test's workload.
 func (w *World) Declare(workload *run.Workload) {
 	w.Plan.Workload, w.Programs.HasWorkload, w.Programs.HasServers = workload, true, true
+}
+
+// RenewEvents lets the limit on events count from now on. That limit is for a system that never comes to rest, so a stage
+// that makes the run longer on purpose calls it for each of its steps.
+func (w *World) RenewEvents() {
+	if w.maxEvents > 0 {
+		w.Sim.SetMaxEvents(max(w.Sim.Event()+w.maxEvents, w.maxEvents)) // the sum may overflow
+	}
 }
 
 // AddFailStop says which further panics are deliberate, see faultline.World.FailStop.
@@ -110,7 +118,9 @@ func (w *World) AddFailStop(isDeliberate func(n *kernel.Node, message string) bo
 func newExecution(r Recipe) *execution {
 	programs.RefuseNesting()
 	e := &execution{recipe: r}
-	e.MaxEvents = r.Options.MaxEvents
+	if r.Limit == 0 {
+		e.maxEvents = r.Options.MaxEvents
+	}
 	if r.Replay != nil {
 		e.recipe.Experiment = nil
 	} else if r.Experiment != nil {

@@ -16,7 +16,6 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/runner/choice"
-	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/world/holdings"
 	"github.com/hmdsefi/faultline/internal/runner/world/machines"
 	"github.com/hmdsefi/faultline/kernel"
@@ -96,9 +95,7 @@ const controlAfter = 8
 func (s *soak) run() *anomaly.Anomaly {
 	s.repeat(1) // the first outage of its kind may start something that stays
 	first := s.count()
-	began := s.events()
 	s.repeat(2)
-	perOutage := (s.events() - began) / 2
 	s.suspects = map[place]*suspect{}
 	for at, count := range s.count() { //faultline:allow map-range it fills another map
 		if count > first[at] {
@@ -111,10 +108,6 @@ func (s *soak) run() *anomaly.Anomaly {
 	s.skipAhead()
 	s.counts = s.count()
 	for outages := 4; s.goesOn() && s.repeats < spec.SoakOutages; outages *= 2 {
-		if s.repeats > controlAfter && s.events()+2*perOutage*uint64(outages) > s.Parts.MaxEvents {
-			s.Simulator(s.warnOfLimit)
-			return nil
-		}
 		s.repeat(outages)
 		s.skipAhead()
 		s.keep(func(one *suspect, gain int) bool { return gain >= max(one.gain, 1) })
@@ -135,11 +128,6 @@ func (s *soak) run() *anomaly.Anomaly {
 }
 
 func (s *soak) goesOn() bool { return s.stall == nil && len(s.suspects) > 0 }
-
-func (s *soak) events() (n uint64) {
-	s.Simulator(func() { n = s.Parts.Sim.Event() })
-	return n
-}
 
 // count leaves out each server that has restarted, because a start may rightly leave a file.
 func (s *soak) count() census {
@@ -223,6 +211,7 @@ func (s *soak) write(lasts time.Duration) {
 
 // recover waits until the calls have returned, the servers have had the time to catch up, and one of them confirms a write.
 func (s *soak) recover() {
+	s.Simulator(s.Parts.RenewEvents)
 	s.Sleep(s.Pace.Takeover)
 	if s.Wait(); s.stall != nil {
 		return
@@ -256,14 +245,10 @@ func (s *soak) skipAhead() {
 	}
 }
 
-// rest gives the servers the whole deadline to clean up, as far as the limit of events allows.
+// rest gives the servers the whole deadline to clean up.
 func (s *soak) rest() {
 	for end := s.Now() + max(s.Spec.Deadline(), spec.DefaultDeadline); s.Now() < end; s.Sleep(s.Pace.Takeover) {
-		if s.events() > s.Parts.MaxEvents/8*7 {
-			s.Simulator(s.warnOfLimit)
-			clear(s.suspects)
-			return
-		}
+		s.Simulator(s.Parts.RenewEvents)
 	}
 }
 
@@ -278,13 +263,6 @@ func (s *soak) ranked() []place {
 	return slices.SortedFunc(maps.Keys(s.suspects), func(a, b place) int {
 		return cmp.Or(rank(a)-rank(b), cmp.Compare(a.resource, b.resource), cmp.Compare(a.line.File, b.line.File), a.line.Line-b.line.Line)
 	})
-}
-
-func (s *soak) warnOfLimit() {
-	if all := s.ranked(); len(all) > 0 {
-		const format = "the %s that %v makes have grown with the failovers so far; raise faultline.Options.MaxEvents, so that a soak run can tell a leak from a pool"
-		s.Parts.Programs.AddRemark(run.Remark{Text: fmt.Sprintf(format, all[0].resource, all[0].line)})
-	}
 }
 
 // leak returns the anomaly of the suspects that are left.
