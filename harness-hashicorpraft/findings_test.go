@@ -52,7 +52,7 @@ func TestNoLeaderAfterTwoDemotions(t *testing.T) {
 				return nil
 			},
 			check: "every member knows a leader",
-			holds: func(r *raft.Raft) bool { _, leader := r.LeaderWithID(); return leader != "" },
+			holds: func(_ string, r *raft.Raft) bool { _, leader := r.LeaderWithID(); return leader != "" },
 		}.run(t)
 	}
 }
@@ -63,6 +63,51 @@ func demoteWithoutQuorum(r *raft.Raft, id raft.ServerID) error {
 		return errors.Join(errors.New("the demotion did not end with a lost leadership"), err)
 	}
 	return nil
+}
+
+// TestNoLeaderAfterMissedPromotion promotes n2 while n3 is away, and then takes the leader away. n2 and n3 are a majority,
+// and elect no leader.
+func TestNoLeaderAfterMissedPromotion(t *testing.T) {
+	simulate(t)
+	for _, c := range []struct {
+		name      string
+		awayFrom  time.Duration
+		isAvoided bool
+		fails     bool
+	}{
+		{"n3 misses the promotion", 1900 * time.Millisecond, false, true},
+		{"n3 leaves after the promotion", 3 * time.Second, false, false},
+		{"the workaround", 1900 * time.Millisecond, true, false},
+	} {
+		s := scenario{
+			name:  c.name,
+			fails: c.fails,
+			faults: []fault.Fault{
+				{Kind: fault.Isolate, Target: fault.Target{Nodes: []string{"n3"}}, At: elected + c.awayFrom, For: 4*time.Second - c.awayFrom},
+				{Kind: fault.Isolate, Target: fault.Target{Nodes: []string{"n1"}}, At: elected + 4*time.Second, For: observed},
+			},
+			act: func(name string, r *raft.Raft) error {
+				if name != "n1" {
+					return nil
+				}
+				err := r.DemoteVoter("n2", 0, 0).Error()
+				time.Sleep(2 * time.Second)
+				if err != nil {
+					return err
+				}
+				return r.AddVoter("n2", "n2"+raftPort, 0, 0).Error()
+			},
+			check: "the majority knows a leader",
+			holds: func(name string, r *raft.Raft) bool {
+				_, leader := r.LeaderWithID()
+				return name == "n1" || leader != ""
+			},
+		}
+		if c.isAvoided {
+			s.voter = "n1"
+		}
+		s.run(t)
+	}
 }
 
 // TestTransferToNonvoter moves the leadership to a member without a vote. The transfer returns no
@@ -83,7 +128,7 @@ func TestTransferToNonvoter(t *testing.T) {
 				return r.LeadershipTransferToServer("n3", "n3"+raftPort).Error()
 			},
 			check: transferred,
-			holds: func(r *raft.Raft) bool { _, leader := r.LeaderWithID(); return leader == "n3" },
+			holds: func(_ string, r *raft.Raft) bool { _, leader := r.LeaderWithID(); return leader == "n3" },
 		}.run(t)
 	}
 }
@@ -104,7 +149,7 @@ func TestDemotedLeaderShutsDown(t *testing.T) {
 				return r.DemoteVoter("n1", 0, 0).Error()
 			},
 			check: "every member runs",
-			holds: func(r *raft.Raft) bool { return r.State() != raft.Shutdown },
+			holds: func(_ string, r *raft.Raft) bool { return r.State() != raft.Shutdown },
 		}.run(t)
 	}
 }
@@ -128,10 +173,11 @@ type scenario struct {
 	name      string
 	fails     bool               // the check must fail; false for a control
 	configure func(*raft.Config) // may be nil
+	voter     string             // of the transport
 	faults    []fault.Fault
 	act       func(name string, r *raft.Raft) error // runs on each member, and must succeed
 	check     string                                // name of the check
-	holds     func(*raft.Raft) bool                 // runs on each member at the end
+	holds     func(name string, r *raft.Raft) bool  // runs on each member at the end
 }
 
 // run runs the scenario with seed 1, and logs how each member ends up.
@@ -152,7 +198,7 @@ func (s scenario) run(t *testing.T) {
 					panic(err)
 				}
 				<-end
-				holds[i] = s.holds(r)
+				holds[i] = s.holds(name, r)
 				states[i] = fmt.Sprintf("%s: %v in %v", name, r.State(), r.GetConfiguration().Configuration().Servers)
 				select {}
 			})
@@ -179,12 +225,12 @@ func (s scenario) start(name string) (*raft.Raft, error) {
 	if s.configure != nil {
 		s.configure(cfg)
 	}
-	transport, err := raft.NewTCPTransport(name+raftPort, nil, 3, time.Second, io.Discard)
+	tcp, err := raft.NewTCPTransport(name+raftPort, nil, 3, time.Second, io.Discard)
 	if err != nil {
 		return nil, err
 	}
 	store := raft.NewInmemStore()
-	r, err := raft.NewRaft(cfg, &raft.MockFSM{}, store, store, raft.NewInmemSnapshotStore(), transport)
+	r, err := raft.NewRaft(cfg, &raft.MockFSM{}, store, store, raft.NewInmemSnapshotStore(), &transport{NetworkTransport: tcp, voter: s.voter})
 	if err != nil || name != "n1" {
 		return r, err
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"reflect"
 	"slices"
 	"strings"
 	"sync"
@@ -19,33 +20,59 @@ import (
 type knownBug string
 
 const (
-	fastHeartbeats knownBug = "fast-heartbeats"
-	stuckTransfer  knownBug = "stuck-transfer"
-	snapshotLoop   knownBug = "snapshot-loop"
-	compactedPeer  knownBug = "compacted-peer"
-	stuckPipeline  knownBug = "stuck-pipeline"
-	lateSnapshot   knownBug = "late-snapshot"
-	stuckCandidate knownBug = "stuck-candidate"
-	sealedLog      knownBug = "sealed-log"
+	fastHeartbeats  knownBug = "fast-heartbeats"
+	stuckTransfer   knownBug = "stuck-transfer"
+	snapshotLoop    knownBug = "snapshot-loop"
+	compactedPeer   knownBug = "compacted-peer"
+	stuckPipeline   knownBug = "stuck-pipeline"
+	lateSnapshot    knownBug = "late-snapshot"
+	stuckCandidate  knownBug = "stuck-candidate"
+	missedPromotion knownBug = "missed-promotion"
+	sealedLog       knownBug = "sealed-log"
 )
 
 func (b bugs) avoids(known knownBug) bool { return !slices.Contains(b.exposed, known) }
 
-// transport is raft's own, with the workarounds of a leader.
+// transport is raft's own, with some workarounds.
 type transport struct {
 	*raft.NetworkTransport
 
 	bugs      bugs
+	voter     string   // a member that never loses its vote; empty if no member does
 	installed sync.Map // the index of the last snapshot that each peer has installed
 }
 
-func newTransport(address string, b bugs) (*transport, error) {
+func newTransport(address string, s settings, b bugs) (*transport, error) {
 	config := &raft.NetworkTransportConfig{MaxPool: 3, Timeout: time.Second, Logger: hclog.NewNullLogger()}
 	if b.avoids(stuckPipeline) { // a pipeline that has failed blocks its sender for good once it is full
 		config.MaxRPCsInFlight = 1024
 	}
 	tcp, err := raft.NewTCPTransportWithConfig(address, nil, config)
-	return &transport{NetworkTransport: tcp, bugs: b}, err
+	t := &transport{NetworkTransport: tcp, bugs: b}
+	if s.Demoted > 0 {
+		t.voter = peers[s.Demoted%len(peers)]
+	}
+	return t, err
+}
+
+// Consumer gives each request for a vote the ID of a voter. Raft refuses a candidate that has no vote in the member's own
+// configuration, although that may be out of date. The vote goes to the request's address, so the ID decides nothing else.
+func (t *transport) Consumer() <-chan raft.RPC {
+	received := t.NetworkTransport.Consumer()
+	if t.voter == "" || !t.bugs.avoids(missedPromotion) {
+		return received
+	}
+	passed := make(chan raft.RPC)
+	go func() {
+		for rpc := range received {
+			request := reflect.ValueOf(rpc.Command).Elem() // older releases of raft have no pre-vote and no ID
+			if id := request.FieldByName("ID"); id.IsValid() && strings.HasSuffix(request.Type().Name(), "VoteRequest") {
+				id.SetBytes([]byte(t.voter))
+			}
+			passed <- rpc
+		}
+	}()
+	return passed
 }
 
 // SetHeartbeatHandler leaves heartbeats to raft's main loop. On their fast path they change the term beside that loop,

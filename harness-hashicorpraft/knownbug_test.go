@@ -1,6 +1,8 @@
 package hashicorpraft
 
 import (
+	"errors"
+	"io"
 	"os"
 	"slices"
 	"strings"
@@ -15,7 +17,7 @@ import (
 
 // TestKnownBugs searches the cluster without the workarounds that RAFT_EXPOSE lists, so it fails.
 func TestKnownBugs(t *testing.T) {
-	known := []knownBug{fastHeartbeats, stuckTransfer, snapshotLoop, compactedPeer, stuckPipeline, lateSnapshot, stuckCandidate, sealedLog}
+	known := []knownBug{fastHeartbeats, stuckTransfer, snapshotLoop, compactedPeer, stuckPipeline, lateSnapshot, stuckCandidate, missedPromotion, sealedLog}
 	var exposed []knownBug
 	for name := range strings.FieldsFuncSeq(os.Getenv("RAFT_EXPOSE"), func(r rune) bool { return r == ',' }) {
 		if exposed = append(exposed, knownBug(name)); !slices.Contains(known, knownBug(name)) {
@@ -43,6 +45,56 @@ func TestOlderSnapshotIsRefused(t *testing.T) {
 			t.Errorf("the snapshot at %d gets %v; want a refusal: %v", c.index, err, c.isRefused)
 		}
 	}
+}
+
+// TestCandidateVotesAfterSnapshot sends a snapshot to a member that has no leader, and then asks for its vote.
+func TestCandidateVotesAfterSnapshot(t *testing.T) {
+	simulate(t)
+	for _, exposed := range [][]knownBug{{stuckCandidate}, nil} {
+		var vote raft.RequestVoteResponse
+		var voteErr error
+		out, err := faultline.Once(faultline.Options{Duration: 20 * time.Second}, 1, func(w *faultline.World) {
+			drawn := settings{PreVote: true, HeartbeatTimeout: time.Second, MaxAppendEntries: 1, SnapshotThreshold: 100}
+			audit := &audit{World: w, restored: func() {}, digests: map[uint64]uint64{}}
+			w.GoServer("n1", func(*faultline.Node) {
+				m := &member{name: "n1", settings: drawn, bugs: bugs{exposed: exposed}, audit: audit}
+				m.main()
+			})
+			w.GoServer("n2", func(*faultline.Node) {
+				voteErr = askAfterSnapshot(&vote)
+				select {}
+			})
+			w.Faults(nil)
+		})
+		if err = errors.Join(err, voteErr); err != nil || out.Failure != nil {
+			t.Fatal(err, out.Failure)
+		}
+		if want := exposed == nil; vote.Granted != want {
+			t.Errorf("with %v exposed, the vote is granted: %v; want %v", exposed, vote.Granted, want)
+		}
+	}
+}
+
+// askAfterSnapshot waits until n1 is a candidate. It then sends a snapshot as n3, and asks for a vote as n2.
+func askAfterSnapshot(vote *raft.RequestVoteResponse) error {
+	const target, state = "n1" + raftPort, "{}"
+	network, err := raft.NewTCPTransport("n2:7001", nil, 0, time.Second, io.Discard)
+	if err != nil {
+		return err
+	}
+	var cluster raft.Configuration
+	for _, p := range peers {
+		cluster.Servers = append(cluster.Servers, raft.Server{ID: raft.ServerID(p), Address: raft.ServerAddress(p + raftPort)})
+	}
+	header := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}
+	time.Sleep(5 * time.Second)
+	_ = network.InstallSnapshot("n1", target, &raft.InstallSnapshotRequest{ // the workaround ends n1 before it responds
+		RPCHeader: header, SnapshotVersion: raft.SnapshotVersionMax, Term: 1, Leader: []byte("n3" + raftPort),
+		LastLogIndex: 5, LastLogTerm: 1, Configuration: raft.EncodeConfiguration(cluster), ConfigurationIndex: 1, Size: int64(len(state)),
+	}, &raft.InstallSnapshotResponse{}, strings.NewReader(state))
+	time.Sleep(10 * time.Second)
+	request := &raft.RequestVoteRequest{RPCHeader: header, Term: 2, Candidate: []byte("n2" + raftPort), LastLogIndex: 5, LastLogTerm: 1}
+	return network.RequestVote("n1", target, request, vote)
 }
 
 // TestStandInIsNeverStored passes the last entry of a snapshot from one log to another, as a leader does with a batch.

@@ -71,7 +71,7 @@ func (m *member) main() {
 	if known, err := snapshots.List(); m.bugs.newPort && err == nil && len(known) > 0 {
 		port = ":7001"
 	}
-	network, err := newTransport(m.name+port, m.bugs)
+	network, err := newTransport(m.name+port, m.settings, m.bugs)
 	check(err)
 	m.machine = &registers{member: m.name, bugs: m.bugs, audit: m.audit, state: state{Values: map[string]string{}}}
 	var log raft.LogStore = store
