@@ -10,6 +10,8 @@ import (
 
 const (
 	mostTakeoverReads = 16
+	// silentTicks is longer than the pause between two heartbeats, and shorter than the timeout that ends in an election.
+	silentTicks = 2
 	// returnWrites is how many writes a server gets when it returns. Their pauses double up to half a tick.
 	returnWrites = 6
 )
@@ -60,7 +62,7 @@ func (p *probe) readFreshest(me *client.Client, round int) {
 // readUntilTakeover reads at the server. While no server confirms a write, it reads again whenever that server hears from a peer.
 func (p *probe) readUntilTakeover(me *client.Client, round int) {
 	p.Simulator(func() { p.readsLeft = mostTakeoverReads })
-	for {
+	for isFirst := true; ; isFirst = false {
 		p.readFreshest(me, round)
 		var goesOn bool
 		p.Simulator(func() {
@@ -71,8 +73,24 @@ func (p *probe) readUntilTakeover(me *client.Client, round int) {
 		if !goesOn {
 			return
 		}
-		p.awaitPeers(me)
+		if isFirst {
+			p.awaitElection(me)
+		} else {
+			p.awaitPeers(me)
+		}
 		p.Simulator(func() { p.isWaiting = false })
+	}
+}
+
+// awaitElection is like [probe.awaitPeers]. In a chain it waits for a message that ends a silence, or for the takeover.
+// Most periods of a chain keep their leader, and each read would cause the message that prompts the next.
+func (p *probe) awaitElection(me *client.Client) {
+	for waits := true; waits; {
+		began := p.Now()
+		p.awaitPeers(me)
+		p.Simulator(func() {
+			waits = p.isChained && !p.hasWritten && p.Now()-began < silentTicks*p.Pace.Tick && p.Now() < p.Quiet()
+		})
 	}
 }
 
