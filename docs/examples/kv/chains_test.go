@@ -36,6 +36,10 @@ func (s *brokenServer) Receive(from string, msg any) {
 		if s.bug == "votes twice" && s.role == follower {
 			s.log.Vote = ""
 		}
+		if last, _ := s.log.Last(); s.bug == "gives way to a late rival" && s.role == candidate && m.Term == s.log.Term && m.Last < last {
+			s.role, s.log.Vote, m.Last = follower, "", last
+			msg = m
+		}
 	case appendRequest:
 		if last, _ := s.log.Last(); s.bug == "keeps its uncommitted entries" && m.Term >= s.log.Term && m.Prev <= last {
 			m.PrevTerm = s.log.TermAt(m.Prev)
@@ -75,6 +79,7 @@ func TestChainsFindBrokenRules(t *testing.T) {
 		"keeps its uncommitted entries": "cut.0l.reply.0.leads",
 		"forgets its term":              "cut.0l.reply.0.comeback",
 		"votes twice":                   "kill.0l.reply.0.rivals",
+		"gives way to a late rival":     "pause-stop-clock.0l.reply.0.sleeper",
 		"none":                          "pause.0l.reply.0.election",
 	} {
 		t.Run(bug, func(t *testing.T) {

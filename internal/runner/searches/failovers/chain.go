@@ -57,6 +57,7 @@ var (
 		Comeback:        "comeback",
 		InElection:      "election",
 		Rivals:          "rivals",
+		Sleeper:         "sleeper",
 	}
 )
 

@@ -92,6 +92,15 @@ func TestFixedNumberOfSeedsGetsNoLongerRuns(t *testing.T) {
 	}
 }
 
+func TestFollowUpTakesNoServerAwayWithABridge(t *testing.T) {
+	bridge := Takedown{Name: "bridge", Way: "bridge", Victim: "n1", Faults: []fault.Fault{{Kind: fault.Partition}}}
+	cut := bridge
+	cut.Name, cut.Way = "cut", "cut"
+	if got, _ := firstAllowed([]Takedown{bridge, cut}, "n1", []fault.Kind{fault.Partition}); got.Name != cut.Name {
+		t.Errorf("the follow-up uses %q, want %q", got.Name, cut.Name)
+	}
+}
+
 func TestEqualFollowersCountAsOneVictim(t *testing.T) {
 	for want, takeovers := range map[int][]time.Duration{2: {4 * time.Second, 20 * ms, 30 * ms}, 3: {4 * time.Second, 20 * ms, time.Second}} {
 		ranks, victims := map[int]bool{}, map[string]bool{}

@@ -32,7 +32,7 @@
 // The server that clients miss for longest gets half of the runs. With shards, all servers get as many. With ordinary programs,
 // every third run pauses that server again until the takeover. A server that resumes finds its timers, its requests and the news
 // of its successor all at once, and few of their orders are wrong. So goroutines stall often from that moment on, and such a run
-// has ".stalls" in its name.
+// has ".stalls" in its name. In a chain, half of those cases have a follow-up in which that server returns at a worse moment.
 //
 // # Chains
 //

@@ -66,10 +66,14 @@ func (t *Table) slowestTakeover() time.Duration {
 	return t.phase() / 8
 }
 
-// firstAllowed returns a takedown of the first of these kinds that the rules allow for a server.
+// firstAllowed returns a takedown of the first of these kinds that the rules allow for a server. A bridge is a partition
+// too, but its victim stays in touch with a quorum.
 func firstAllowed(allowed []Takedown, victim string, kinds []fault.Kind) (d Takedown, ok bool) {
 	for _, kind := range kinds {
-		if i := slices.IndexFunc(allowed, func(d Takedown) bool { return d.Victim == victim && d.kind() == kind && d.isPlain() }); i >= 0 {
+		fits := func(d Takedown) bool {
+			return d.Victim == victim && d.kind() == kind && d.isPlain() && d.Way != "bridge"
+		}
+		if i := slices.IndexFunc(allowed, fits); i >= 0 {
 			return allowed[i], true
 		}
 	}

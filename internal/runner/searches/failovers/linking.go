@@ -29,12 +29,21 @@ func (t *Table) pilotedFollowUps(d Takedown) (list []FollowUp) {
 	_, mayPause := firstAllowed(t.takedowns, d.Victim, []fault.Kind{fault.Pause})
 	switch isCrash := d.kind() == fault.Kill || d.kind() == fault.PowerLoss; {
 	case !mayStopQuorum(t.takedowns):
+	case d.kind() == fault.Pause:
+		list = slices.Insert(list, 0, Comeback, Sleeper)
 	case !isCrash: // it may still believe that it leads
 		list = slices.Insert(list, 0, Comeback)
 	case mayPause:
 		list = interleave([]FollowUp{Rivals, Rivals, Rivals}, list)
 	}
 	return list
+}
+
+// returnsOf returns the follow-ups of a pause that are worth repeating. In each, the order of the old leader's goroutines decides
+// whether it acts once more before it steps down.
+func (t *Table) returnsOf(d Takedown) []FollowUp {
+	piloted := slices.Compact(t.pilotedFollowUps(d))
+	return interleave(slices.Repeat([]FollowUp{Heal}, max(len(piloted), 1)), piloted)
 }
 
 // roleOf returns the role of a server in the run without faults. Only a kind with one leader has roles.

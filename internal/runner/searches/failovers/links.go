@@ -193,6 +193,8 @@ func (s *play) addFollowUp() {
 		s.interruptElection()
 	case Rivals:
 		s.wakeRivals(slices.Concat(groups...))
+	case Sleeper:
+		s.keepCandidateAsleep()
 	default:
 		s.moveOn()
 	}
@@ -298,6 +300,32 @@ func (s *play) wakeRivals(others []string) {
 	s.wait(s.Takeover / watching)
 }
 
+// keepCandidateAsleep moves the pause from the leader to the first server that syncs afterward. That candidate sleeps while the old
+// leader serves. It resumes in the next election, and then acts on what it knew in the first.
+func (s *play) keepCandidateAsleep() {
+	var sleeper string
+	s.wait(s.Takeover / briefly) // for the writes that have begun
+	s.await(func() cue {
+		return cue{limit: s.Takeover, is: func(e event) bool {
+			if e.kind == syncBegun && !s.isAway(e.server) {
+				sleeper = e.server
+			}
+			return sleeper != ""
+		}}
+	})
+	s.then(func() {
+		s.bringBack(s.victim)
+		if i := indexOf(s.takedowns, s.Takedown, sleeper); i >= 0 {
+			s.takeAway(s.takedowns[i])
+		}
+	})
+	s.serve()
+	s.then(func() { s.strikeInAnyWay([]string{s.victim}) })
+	s.wait(s.Takeover * 3 / 4)
+	s.then(func() { s.bringBack(sleeper) })
+	s.serve()
+}
+
 // strike takes some servers away, each with the first of some kinds of fault that the rules allow.
 func (s *play) strike(servers []string, kinds ...fault.Kind) {
 	for _, server := range servers {
@@ -309,9 +337,9 @@ func (s *play) strike(servers []string, kinds ...fault.Kind) {
 
 // strikeInAnyWay is like [play.strike] with a random kind of fault, which may also be one of some further kinds.
 func (s *play) strikeInAnyWay(servers []string, further ...fault.Kind) {
-	kinds := append([]fault.Kind{fault.Partition, fault.Pause, fault.Kill, fault.PowerLoss}, further...)
+	kinds := append([]fault.Kind{fault.Isolate, fault.Pause, fault.Kill, fault.PowerLoss}, further...)
 	first := s.draws.Below(uint64(len(kinds)))
-	s.strike(servers, slices.Concat(kinds[first:], kinds[:first], []fault.Kind{fault.Isolate})...)
+	s.strike(servers, slices.Concat(kinds[first:], kinds[:first], []fault.Kind{fault.Partition})...)
 }
 
 // mayStopQuorum reports whether the rules let all servers be away at once. A link may then do so for a moment too.

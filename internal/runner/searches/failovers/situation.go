@@ -56,11 +56,12 @@ const (
 	Comeback    FollowUp = "the victim's return to servers that have restarted"
 	InElection  FollowUp = "a fault in the middle of the election"
 	Rivals      FollowUp = "several candidates at once"
+	Sleeper     FollowUp = "a candidate that sleeps until the next election"
 )
 
 // needsPilot reports whether the faults of a follow-up depend on what the system does, so that only a [Chain] can have them.
 func (f FollowUp) needsPilot() bool {
-	return f == VictimLeads || f == Comeback || f == InElection || f == Rivals
+	return f == VictimLeads || f == Comeback || f == InElection || f == Rivals || f == Sleeper
 }
 
 // Case is a situation with its run for one seed.

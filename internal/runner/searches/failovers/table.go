@@ -313,7 +313,9 @@ func (t *Table) Reorderings() (cases []Case) {
 		}
 		for _, length := range t.lengths(d) {
 			if length.name != UntilMovedOn {
-				cases = t.appendCase(cases, d, t.situation(d, AfterResponse, length.name, Heal), 0, length.lasts)
+				for _, followUp := range t.returnsOf(d) {
+					cases = t.appendCase(cases, d, t.situation(d, AfterResponse, length.name, followUp), 0, length.lasts)
+				}
 			}
 		}
 	}
