@@ -134,5 +134,8 @@ func OfSetup(c kernel.Choice) bool { return strings.HasPrefix(c.Point, "setup/")
 // OfScheduler reports whether a choice is a decision of a program's goroutine scheduler.
 func OfScheduler(c kernel.Choice) bool { return strings.HasPrefix(c.Point, "go/") }
 
+// OfSoak reports whether a choice makes its run a soak run.
+func OfSoak(c kernel.Choice) bool { return c.Point == Soak }
+
 // OfNetwork reports whether a choice is the fate of a message.
 func OfNetwork(c kernel.Choice) bool { return strings.HasPrefix(c.Point, "net/") }

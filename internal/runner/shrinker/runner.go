@@ -35,8 +35,8 @@ func Shrinkable(x *run.Result, f *kernel.Failure) bool {
 		return false
 	}
 	schedule := x.System.Schedule()
-	isSoak := func(c kernel.Choice) bool { return c.Point == choice.Soak } // such a run is long, and its clients cause its faults
-	return wording.Count(schedule).Total() > 0 && !slices.ContainsFunc(schedule.Choices, isSoak)
+	isSoak := slices.ContainsFunc(schedule.Choices, choice.OfSoak) // such a run is long, and its clients cause its faults
+	return wording.Count(schedule).Total() > 0 && !isSoak
 }
 
 // NewRunner returns a Runner that runs schedules as variations of base. It calls prepare with the

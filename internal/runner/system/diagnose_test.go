@@ -23,6 +23,7 @@ func TestFaultsInAFewWords(t *testing.T) {
 	four := []fault.Fault{kill, kill, kill, partition}
 	for want, n := range map[string]needs{
 		"without faults":                             {isShrunk: true},
+		"in a soak run":                              {isOfSoak: true},
 		"in an unusual order of goroutines":          {isShrunk: true, isOfOrder: true},
 		"after partition on n1 from n2":              {faults: []fault.Fault{partition}},
 		"after kill on n1 and a lost message":        {isShrunk: true, faults: four[:1], hits: []fault.Kind{"message-drop"}},

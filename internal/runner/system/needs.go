@@ -21,6 +21,7 @@ type needs struct {
 	place  fault.Place   // of the only fault; zero unless that has struck a call
 
 	isOfBaseline bool // the run is the first run of a workload, so no fault was drawn
+	isOfSoak     bool // the workload has caused the faults, so the schedule lacks them
 
 	isShrunk  bool
 	hits      []fault.Kind // single messages or disk operations; only after shrinking
@@ -34,7 +35,7 @@ func needsOf(x *run.Result, shrunk *fault.Schedule) needs {
 		return needs{isOfBaseline: true}
 	}
 	injector := x.System.Injector
-	n := needs{isShrunk: shrunk != nil}
+	n := needs{isShrunk: shrunk != nil, isOfSoak: slices.ContainsFunc(x.System.Sim.Choices(), choice.OfSoak)}
 	for _, f := range injector.Faults() {
 		if f.Outcome == fault.Fired {
 			n.faults = append(n.faults, f)
@@ -96,6 +97,8 @@ func (n needs) String() string {
 	switch {
 	case n.isOfBaseline:
 		return "in the first run"
+	case n.isOfSoak:
+		return "in a soak run"
 	case len(names) == 0 && n.isOfOrder:
 		return "in an unusual order of goroutines"
 	case len(names) == 0:
