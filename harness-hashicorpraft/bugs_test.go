@@ -20,7 +20,7 @@ func TestFindsPlantedBugs(t *testing.T) {
 		{"NoSync", bugs{noSync: true}, "panic"}, // bbolt meets its damaged file; a longer search would also meet an endless loop there
 		{"LocalReads", bugs{localReads: true}, "operations are linearizable"},
 		{"IgnoreOld", bugs{ignoreOld: true}, agree},
-		{"NewPort", bugs{newPort: true}, "the replicas converge"},
+		{"NewPort", bugs{newPort: true}, "the servers recover"},
 		{"AnyTarget", bugs{anyTarget: true}, transferred},
 	} {
 		t.Run(p.name, func(t *testing.T) {
