@@ -93,7 +93,8 @@ func askAfterSnapshot(vote *raft.RequestVoteResponse) error {
 		LastLogIndex: 5, LastLogTerm: 1, Configuration: raft.EncodeConfiguration(cluster), ConfigurationIndex: 1, Size: int64(len(state)),
 	}, &raft.InstallSnapshotResponse{}, strings.NewReader(state))
 	time.Sleep(10 * time.Second)
-	request := &raft.RequestVoteRequest{RPCHeader: header, Term: 2, Candidate: []byte("n2" + raftPort), LastLogIndex: 5, LastLogTerm: 1}
+	header.Addr = []byte("n2" + raftPort)
+	request := &raft.RequestVoteRequest{RPCHeader: header, Term: 2, LastLogIndex: 5, LastLogTerm: 1}
 	return network.RequestVote("n1", target, request, vote)
 }
 
