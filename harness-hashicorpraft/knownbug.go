@@ -38,7 +38,7 @@ type transport struct {
 	*raft.NetworkTransport
 
 	bugs      bugs
-	voter     string   // a member that never loses its vote; empty if no member does
+	voter     string   // a member that never loses its vote; empty if all members keep theirs
 	installed sync.Map // the index of the last snapshot that each peer has installed
 }
 
