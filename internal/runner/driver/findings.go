@@ -52,6 +52,8 @@ type sighting struct {
 	isTold    bool
 	isPending bool // an entry may yet come to cover it, so nobody has heard of it
 
+	isSecondTry bool // it has replaced a sighting that was poorly shrunk
+
 	text string      // its report; a draft until it is told, or empty
 	seed *run.Result // the run of a pending seed, which has not been counted yet
 }
@@ -93,7 +95,7 @@ func (f *findings) add(a *attempt, runs int, isTold bool) (first *sighting) {
 	return first
 }
 
-func (f *findings) addSighting(a *attempt, glance *report.Diagnosis, runs int, isTold bool) *sighting {
+func (f *findings) newSighting(a *attempt, glance *report.Diagnosis, runs int, isTold bool) *sighting {
 	s := &sighting{job: a.job, recipe: a.recipe, failure: a.run.Failure, runs: runs, isTold: isTold}
 	s.Diagnosis, s.symptoms = *glance, a.job.symptoms(glance)
 	s.harshest, s.means = s.Cause.Trigger, f.meansOfFailure(a.run)
@@ -104,6 +106,11 @@ func (f *findings) addSighting(a *attempt, glance *report.Diagnosis, runs int, i
 	if s.isPending && !a.job.isSystematic {
 		s.seed = a.run
 	}
+	return s
+}
+
+func (f *findings) addSighting(a *attempt, glance *report.Diagnosis, runs int, isTold bool) *sighting {
+	s := f.newSighting(a, glance, runs, isTold)
 	hasOtherFaults := len(f.reportsToCompare(a)) > 0 && f.toldBefore(a) == nil
 	for _, known := range f.all {
 		if !hasOtherFaults && known.standsFor(s) {
@@ -125,9 +132,26 @@ func (f *findings) addSighting(a *attempt, glance *report.Diagnosis, runs int, i
 
 // addTold counts a failure that the caller reports now, and gives its job the heading of its finding.
 func (f *findings) addTold(a *attempt) {
-	if s := f.add(a, 1, true); s != nil {
+	if s := f.toldWorse(a); s != nil {
+		*s = *f.newSighting(a, f.kind.Glance(a.run), s.runs+1, true)
+		s.isSecondTry, a.job.heading = true, s.heading()
+	} else if s := f.add(a, 1, true); s != nil {
 		a.job.heading = s.heading()
 	}
+}
+
+// toldWorse returns the sighting whose report a run replaces, or nil. A cause that is poorly shrunk gets one more
+// report, from a systematic run that has no other cause.
+func (f *findings) toldWorse(a *attempt) *sighting {
+	for _, known := range f.all {
+		if !known.IsPoorlyShrunk || known.isSecondTry || !a.job.isSystematic {
+			continue
+		}
+		if glance := f.kind.Glance(a.run); glance != nil && len(glance.Others) == 0 && glance.Cause.Workload.Is(known.Cause.Workload) {
+			return known
+		}
+	}
+	return nil
 }
 
 // mostReports is how many seeds get a report for one failure. Many kinds of fault can reach one bug, and each report
@@ -140,7 +164,7 @@ func (f *findings) toldBefore(a *attempt) *sighting {
 		return nil
 	}
 	glance := f.kind.Glance(a.run)
-	if glance == nil {
+	if glance == nil || f.toldWorse(a) != nil {
 		return nil
 	}
 	if reports := f.reportsToCompare(a); len(reports) > 0 {

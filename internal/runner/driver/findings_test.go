@@ -3,6 +3,7 @@ package driver
 import (
 	"testing"
 
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/runner/report"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
@@ -25,5 +26,52 @@ func TestReportsOfOneFailureAreBounded(t *testing.T) {
 	}
 	if len(f.all) != mostReports {
 		t.Errorf("%d runs with different faults have a report, want %d", len(f.all), mostReports)
+	}
+}
+
+// fatesKind has a cause for each fate of a run.
+type fatesKind struct{ Kind }
+
+func (fatesKind) Glance(x *run.Result) *report.Diagnosis {
+	var all []report.Diagnosis
+	for _, f := range x.Fates {
+		describe := func(*kernel.Failure) report.Heading { return report.Heading{} }
+		all = append(all, report.Diagnosis{Cause: finding.Cause{Workload: f.Cause}, Describe: describe})
+	}
+	all[0].Others = all[1:]
+	return &all[0]
+}
+
+func TestPoorlyShrunkCauseGetsOneMoreReport(t *testing.T) {
+	lost := run.Fate{Cause: finding.WorkloadCause{Workload: "Keys", Damage: finding.LostWrite, Fate: finding.Removed}}
+	stale := run.Fate{Cause: finding.WorkloadCause{Workload: "Keys", Damage: finding.StaleResponse, Fate: finding.Withheld}}
+	f := &findings{State: &State{kind: fatesKind{}}}
+	for _, step := range []struct {
+		name                     string
+		fates                    []run.Fate
+		isSystematic, getsReport bool
+	}{
+		{"the first seed", []run.Fate{lost, stale}, false, true},
+		{"another seed", []run.Fate{stale}, false, false},
+		{"a failover with both causes", []run.Fate{stale, lost}, true, false},
+		{"a failover with one cause", []run.Fate{stale}, true, true},
+		{"another such failover", []run.Fate{stale}, true, false},
+	} {
+		a := &attempt{job: job{name: step.name, isSystematic: step.isSystematic}, run: &run.Result{Failure: new(kernel.Failure), Fates: step.fates}}
+		told := f.toldBefore(a)
+		if (told == nil) != step.getsReport {
+			t.Fatalf("%s gets a report: %t, want %t", step.name, told == nil, step.getsReport)
+		}
+		if told != nil {
+			f.addRepeat(a, told)
+			continue
+		}
+		f.addTold(a)
+		for _, s := range f.all {
+			s.IsPoorlyShrunk = true
+		}
+	}
+	if last := f.all[len(f.all)-1]; len(f.all) != 2 || last.job.name != "a failover with one cause" || last.runs != 5 {
+		t.Errorf("the last of %d findings is told by %s, and has %d runs", len(f.all), last.job.name, last.runs)
 	}
 }

@@ -10,10 +10,10 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 )
 
-// keepingCauses returns a runner for which a run fails like f only if it also has some causes. One check fails in the same
+// keepingCause returns a runner for which a run fails like f only if it also has a cause, which may be nil. One check fails in the same
 // words for many bugs, and shrinking must not slip from one bug to another. The runner follows the values of each such run.
-func keepingCauses(runner shrinker.Runner, f *kernel.Failure, causes []finding.WorkloadCause) shrinker.Runner {
-	if len(causes) == 0 {
+func keepingCause(runner shrinker.Runner, f *kernel.Failure, cause *finding.WorkloadCause) shrinker.Runner {
+	if cause == nil {
 		return runner
 	}
 	return func(s *fault.Schedule, o shrinker.RunOptions) *run.Result {
@@ -21,7 +21,7 @@ func keepingCauses(runner shrinker.Runner, f *kernel.Failure, causes []finding.W
 		if o.IsHasty || !failure.Same(x.Failure, f) {
 			return x
 		}
-		if follow(runner, s, o, x); len(x.FatesWith(causes)) < len(causes) {
+		if follow(runner, s, o, x); x.FateWith(*cause) == nil {
 			other := *x.Failure
 			other.Check += ", for another cause"
 			x.Failure = &other
@@ -38,18 +38,21 @@ func follow(runner shrinker.Runner, s *fault.Schedule, o shrinker.RunOptions, x 
 	}, run.Config{}, x)
 }
 
-// causesToResume returns the causes of a recorded run that its shrunk schedule has kept. small may be nil.
-func causesToResume(c Case, full *run.Result, small *fault.Schedule) (causes []finding.WorkloadCause) {
+// causesToResume returns the causes of a recorded run, first those that its shrunk schedule has kept. small may be nil.
+func causesToResume(c Case, full *run.Result, small *fault.Schedule) []finding.WorkloadCause {
 	shrunk := full
 	if small != nil && len(full.Fates) > 0 {
 		runner := c.Runner.ForShrinker(c.Config)
 		shrunk = runner(small, shrinker.RunOptions{})
 		follow(runner, small, shrinker.RunOptions{}, shrunk)
 	}
-	for _, f := range run.OneForEachCause(full.Fates) {
-		if len(shrunk.FatesWith([]finding.WorkloadCause{f.Cause})) > 0 {
-			causes = append(causes, f.Cause)
+	var kept, removed []finding.WorkloadCause
+	for _, f := range run.SimplestFirst(run.OneForEachCause(full.Fates), full.Failure) {
+		if shrunk.FateWith(f.Cause) != nil {
+			kept = append(kept, f.Cause)
+		} else {
+			removed = append(removed, f.Cause)
 		}
 	}
-	return causes
+	return append(kept, removed...)
 }

@@ -56,9 +56,12 @@ const internalError = "an internal error, see below"
 
 // newSearch completes the configuration of a search for a smaller run.
 func (ex *Explainer) newSearch(c Case, x *run.Result, f *kernel.Failure, from shrinker.Config) *shrinker.Shrinker {
-	from.Run = keepingCauses(c.Runner.ForShrinker(c.Config), f, c.Causes)
+	if len(c.Causes) > 0 {
+		from.Cause = &c.Causes[0]
+	}
+	from.Run = keepingCause(c.Runner.ForShrinker(c.Config), f, from.Cause)
 	from.Unrestricted, from.Budget, from.Deadline = ex.Unrestricted, ex.Budget, ex.Deadline
-	from.IsPatient, from.Causes = ex.IsPatient, c.Causes
+	from.IsPatient = ex.IsPatient
 	return shrinker.New(from.For(x, f))
 }
 

@@ -143,6 +143,7 @@ func (rep *Reporter) save(j Job, x *run.Result, f *kernel.Failure, small *shrink
 	for _, t := range tellings[1:] {
 		left.others = append(left.others, t.viewIn(left.Dir))
 	}
+	left.others = append(left.others, j.removedViews(x, small)...)
 	left.small = left.Dir != "" && small != nil
 	return left
 }

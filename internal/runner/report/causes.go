@@ -11,11 +11,14 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/shrinker"
+	"github.com/hmdsefi/faultline/internal/runner/source"
 	"github.com/hmdsefi/faultline/timeline"
 )
 
 // A run can break several promises of a workload, for several causes. A story or a page is about one failure, so each cause
 // gets its own. The files of the first have the usual names, and the others are numbered, as in timeline-2.html.
+// Shrinking may remove all causes but the first. Those keep only their summaries, from the original run.
 
 // telling is a run as it is told for one of its causes, or for a failure without causes.
 type telling struct {
@@ -102,6 +105,7 @@ type view struct {
 	pages []string
 
 	isOfOtherCheck bool // the failure of its run is about another promise
+	isRemoved      bool // the shrunk run lacks the cause, so the view has only its fate
 }
 
 // viewIn returns the view of a telling whose artifact is in a directory. That directory may be empty, or may have lost some pages.
@@ -119,6 +123,16 @@ func (t *telling) viewIn(dir string) view {
 		pages:          pages,
 		isOfOtherCheck: r.Told() != r.Failure,
 	}
+}
+
+// removedViews returns the views of the causes that shrinking has removed from the run x. small may be nil.
+func (j Job) removedViews(x *run.Result, small *shrinker.Result) (views []view) {
+	for _, f := range j.removedFates(x, small) {
+		report := artifact.Report{Fates: []artifact.Fate{f.Summary}}
+		source.AddTo(&report)
+		views = append(views, view{cause: f.Cause, fates: report.Fates, isRemoved: true})
+	}
+	return views
 }
 
 // viewOf returns the view that belongs to the finding of a cause, or else the first view.

@@ -21,6 +21,8 @@ type Diagnosis struct {
 	HasDetails bool
 	// IsVague says that the run shows nothing but its failure, so it adds only to the number of a finding's runs.
 	IsVague bool
+	// IsPoorlyShrunk says that its shrunk run lacks this cause, or still has many faults.
+	IsPoorlyShrunk bool
 	// Without returns the schedule of another run with this cause, without the faults that the cause needs. It removes
 	// those that have fired, and maybe also the later ones, but none with a scripted ID. It returns nil if there are
 	// none, and it may be nil.

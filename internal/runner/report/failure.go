@@ -67,6 +67,7 @@ func (rep *Reporter) FailureText(j Job, x *run.Result, f *kernel.Failure, a *Sav
 		fmt.Fprintf(&b, "          open %s, or paste %s or %s into a pull request\n", artifact.PageFile, artifact.SpaceFile, artifact.CausesFile)
 	}
 	writeCommands(&b, j, x, f, a)
+	writeRemovedFates(&b, j, x, small)
 	return b.String()
 }
 

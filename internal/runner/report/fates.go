@@ -110,6 +110,13 @@ func lossSteps(x *run.Result, fate run.Fate) (steps []run.Step) {
 	return steps
 }
 
+// removedFates is like fatesOf, for the causes that only the original run x has. small may be nil.
+func (j Job) removedFates(x *run.Result, small *shrinker.Result) []run.Fate {
+	isKept := func(c finding.WorkloadCause) bool { return small == nil || small.Run.FateWith(c) != nil }
+	j.Causes = slices.DeleteFunc(slices.Clone(j.Causes), isKept)
+	return j.fatesOf(x)
+}
+
 // writeFates writes the summary of each fate that a job tells, and the check of each but the last. small may be nil.
 func writeFates(b *strings.Builder, j Job, x *run.Result, small *shrinker.Result) {
 	passing := j.Passing
@@ -122,20 +129,34 @@ func writeFates(b *strings.Builder, j Job, x *run.Result, small *shrinker.Result
 			b.WriteString("\n" + checkLine(fates[i-1].Check, fates[i-1].Message) + "\n")
 			b.WriteString("\nthe same run has another cause:\n")
 		}
-		b.WriteString(textPrefix + artifact.Visible(f.Summary.Headline) + "\n")
-		if lines := f.Summary.Lines(); len(lines) > 0 {
-			WriteIndented(b, strings.Join(lines, "\n"))
-		}
-		writeSection(b, "", quotedLines(x, f))
-		writeSection(b, "", locationLines(locationsOf(source.Complete(f.Location))))
-		if f.Damage == finding.Panic {
-			writeSection(b, "stack", stackLines(x.Failure))
-		} else {
-			writeSuspects(b, x, passing, f)
-		}
+		writeFate(b, x, passing, f)
 	}
 	if j.PinMismatch != "" {
 		b.WriteString("\n" + j.PinMismatch + "\n")
+	}
+}
+
+// writeRemovedFates writes the summary and the check of each fate that shrinking has removed from the run x.
+func writeRemovedFates(b *strings.Builder, j Job, x *run.Result, small *shrinker.Result) {
+	for _, f := range j.removedFates(x, small) {
+		b.WriteString("\nbefore it was shrunk, the run had another cause:\n")
+		writeFate(b, x, nil, f)
+		b.WriteString("\n" + checkLine(f.Check, f.Message) + "\n")
+	}
+}
+
+// writeFate writes the summary of one fate of a run. passing may be nil.
+func writeFate(b *strings.Builder, x *run.Result, passing *shrinker.Passing, f run.Fate) {
+	b.WriteString(textPrefix + artifact.Visible(f.Summary.Headline) + "\n")
+	if lines := f.Summary.Lines(); len(lines) > 0 {
+		WriteIndented(b, strings.Join(lines, "\n"))
+	}
+	writeSection(b, "", quotedLines(x, f))
+	writeSection(b, "", locationLines(locationsOf(source.Complete(f.Location))))
+	if f.Damage == finding.Panic {
+		writeSection(b, "stack", stackLines(x.Failure))
+	} else {
+		writeSuspects(b, x, passing, f)
 	}
 }
 

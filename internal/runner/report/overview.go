@@ -65,6 +65,11 @@ func circumstanceOf(trigger finding.Trigger, injector *fault.Injector) string {
 
 // addTo completes a finding. cause is zero unless it is of a workload.
 func (e *evidence) addTo(f *artifact.Finding, cause finding.WorkloadCause) {
+	v := e.saved.viewOf(cause)
+	if v.isRemoved { // the views and the pin of the artifact are about another cause
+		f.Fates, f.Details = v.fates, v.fates[0].Message
+		return
+	}
 	if e.saved.Dir != "" {
 		f.Artifact = filepath.Base(e.saved.Dir)
 	}
@@ -77,7 +82,6 @@ func (e *evidence) addTo(f *artifact.Finding, cause finding.WorkloadCause) {
 	if r := e.saved.shrunk; r != nil {
 		f.Shrunk = &artifact.ShrunkRun{Reduction: e.saved.reduction, Details: heading.beyondTitle(r.Failure.Message), Replay: e.saved.shrunkReplay()}
 	}
-	v := e.saved.viewOf(cause)
 	if f.Fates, f.Pages = v.fates, v.pages; len(v.fates) > 0 && v.isOfOtherCheck {
 		if f.Details = v.fates[0].Message; f.Shrunk != nil {
 			f.Shrunk.Details = f.Details
@@ -95,6 +99,9 @@ func (e *evidence) addTo(f *artifact.Finding, cause finding.WorkloadCause) {
 // addToRelated completes a further failure of a finding. cause is that of the finding.
 func (e *evidence) addToRelated(r *artifact.Related, cause finding.WorkloadCause) {
 	v := e.saved.viewOf(cause)
+	if v.isRemoved {
+		return
+	}
 	r.Story, r.Pages, r.ShrunkReplay = v.story, v.pages, e.saved.shrunkReplay()
 	if e.saved.Dir != "" {
 		r.Artifact = filepath.Base(e.saved.Dir)

@@ -42,7 +42,7 @@ type Job struct {
 	Heading       *Heading                // nil unless the failure is a finding
 	Overtime      *run.Overtime           // of a check that has missed its deadline; may be nil
 	OmitsViews    bool                    // the run is too long to draw it unasked
-	Causes        []finding.WorkloadCause // of a workload's failure: its report tells them, and shrinking keeps them
+	Causes        []finding.WorkloadCause // of a workload's failure: its report tells them, and shrinking keeps the first
 }
 
 // File returns the path of a file in the artifact of a seed.

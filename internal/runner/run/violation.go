@@ -3,8 +3,10 @@ package run
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/history"
@@ -137,14 +139,37 @@ func (f *Fate) AdminBeforeHarm() []Call {
 	})
 }
 
+// FateWith returns the first fate of the run that has a cause, or nil.
+func (r *Result) FateWith(cause finding.WorkloadCause) *Fate {
+	if i := slices.IndexFunc(r.Fates, func(f Fate) bool { return f.Cause.Is(cause) }); i >= 0 {
+		return &r.Fates[i]
+	}
+	return nil
+}
+
 // FatesWith returns a fate of the run for each of some causes that it has.
 func (r *Result) FatesWith(causes []finding.WorkloadCause) (fates []Fate) {
 	for _, cause := range causes {
-		if i := slices.IndexFunc(r.Fates, func(f Fate) bool { return f.Cause.Is(cause) }); i >= 0 {
-			fates = append(fates, r.Fates[i])
+		if f := r.FateWith(cause); f != nil {
+			fates = append(fates, *f)
 		}
 	}
 	return fates
+}
+
+// SimplestFirst sorts the fates of a run, so that the first needs the least of that run. It breaks the check of the run's
+// failure, and has the earliest wrong response.
+func SimplestFirst(fates []Fate, f *kernel.Failure) []Fate {
+	needs := func(fate Fate) time.Duration {
+		switch {
+		case fate.Check != f.Check:
+			return math.MaxInt64
+		case fate.Witness == nil || !fate.Witness.Done():
+			return math.MaxInt64 - 1
+		}
+		return fate.Witness.Return.Time
+	}
+	return slices.SortedStableFunc(slices.Values(fates), func(a, b Fate) int { return cmp.Compare(needs(a), needs(b)) })
 }
 
 // OneForEachCause returns the fates that no earlier or more precise fate stands for.

@@ -17,7 +17,12 @@ import (
 //
 //   - The candidate without its faults must pass, if the run that it comes from passed without them.
 //   - The candidate must still fail when it gets its time back.
+//
+// The search for a summary needs neither run if the failure is a wrong response. Its runner compares the fates.
 func (s *Shrinker) keepsCause(candidate *fault.Schedule, f *kernel.Failure) bool {
+	if s.hasSummary() && s.given.violated != 0 {
+		return true
+	}
 	origin, known := s.origins[candidate.Seed]
 	if candidate.Seed == s.Schedule.Seed {
 		origin, known = s.Schedule, true

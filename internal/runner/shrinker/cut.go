@@ -38,6 +38,6 @@ func (s *Shrinker) cutAt(violated kernel.Time) *Result {
 	if !ok {
 		return nil
 	}
-	s.leads[recorded] = leadsOf(x, s.Causes)
+	s.leads[recorded] = leadsOf(x, s.Cause)
 	return s.result(recorded, x)
 }

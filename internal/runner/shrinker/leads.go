@@ -20,42 +20,39 @@ type leads struct {
 	operations []choice.Operation
 	arguments  []string // the words in the arguments of those operations, such as keys
 
-	violated   kernel.Time   // when the last wrong response has returned; 0 unless each cause has such a response
+	violated   kernel.Time   // when the wrong response has returned; 0 if there is none
 	firstWrite time.Duration // when the cluster has begun to serve
 	takeover   time.Duration
 }
 
-// leadsOf returns the leads of a recorded run that has some causes, or none.
-func leadsOf(x *run.Result, causes []finding.WorkloadCause) leads {
+// leadsOf returns the leads of a recorded run. cause may be nil.
+func leadsOf(x *run.Result, cause *finding.WorkloadCause) leads {
 	l := leads{texts: x.System.Words.Operations}
-	fates := x.FatesWith(causes)
-	for _, fate := range fates {
-		nearest, _ := fate.NearestFaults(x.System.Injector)
-		for _, f := range nearest {
-			l.faults = append(l.faults, f.ID)
-		}
-		for _, call := range fate.Calls() {
-			if operation, isListed := x.System.Words.Rounds[call.ID]; isListed {
-				l.operations = append(l.operations, operation)
-			}
-			_, arguments, _ := strings.Cut(call.Text, "(")
-			l.arguments = append(l.arguments, words(arguments)...)
-		}
-	}
 	if w := x.System.Workload; w != nil {
-		l.violated, l.firstWrite, l.takeover = violationOf(fates), x.System.Cluster().Ready+w.FirstWrite, w.Takeover
+		l.firstWrite, l.takeover = x.System.Cluster().Ready+w.FirstWrite, w.Takeover
+	}
+	if cause == nil {
+		return l
+	}
+	fate := x.FateWith(*cause)
+	if fate == nil {
+		return l
+	}
+	nearest, _ := fate.NearestFaults(x.System.Injector)
+	for _, f := range nearest {
+		l.faults = append(l.faults, f.ID)
+	}
+	for _, call := range fate.Calls() {
+		if operation, isListed := x.System.Words.Rounds[call.ID]; isListed {
+			l.operations = append(l.operations, operation)
+		}
+		_, arguments, _ := strings.Cut(call.Text, "(")
+		l.arguments = append(l.arguments, words(arguments)...)
+	}
+	if fate.Witness != nil && fate.Witness.Done() {
+		l.violated = kernel.Time(fate.Witness.Return.Time)
 	}
 	return l
-}
-
-func violationOf(fates []run.Fate) (at kernel.Time) {
-	for _, fate := range fates {
-		if fate.Witness == nil || !fate.Witness.Done() {
-			return 0
-		}
-		at = max(at, kernel.Time(fate.Witness.Return.Time))
-	}
-	return at
 }
 
 // names reports whether the summary has a fault or an operation.

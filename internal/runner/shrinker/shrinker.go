@@ -64,8 +64,8 @@ type Config struct {
 	Workers      Workers              // run candidates ahead of the search; may be nil
 	Progress     func(summary string) // is told of each smaller schedule; may be nil
 
-	// Causes are those of a workload's failure. Run repeats each run that fails in the same way, to find them. Workers cannot do that.
-	Causes []finding.WorkloadCause
+	// Cause is nil unless the failure is of a workload. Run repeats each run that fails in the same way, to find it. Workers cannot do that.
+	Cause *finding.WorkloadCause
 	// IsThorough lets the search of such a failure go on when its summary no longer changes.
 	IsThorough bool
 
@@ -76,9 +76,9 @@ type Config struct {
 	given leads // of Schedule
 }
 
-// For returns the configuration with the fields set that describe a recorded run and its failure. Set the causes first.
+// For returns the configuration with the fields set that describe a recorded run and its failure. Set the cause first.
 func (c Config) For(x *run.Result, f *kernel.Failure) Config {
-	c.Schedule, c.Failure, c.given, c.Rules = x.System.Schedule(), f, leadsOf(x, c.Causes), x.System.Rules
+	c.Schedule, c.Failure, c.given, c.Rules = x.System.Schedule(), f, leadsOf(x, c.Cause), x.System.Rules
 	c.Work, c.Patience, c.Programs = x.Work(), x.Patience, x.System.HasPrograms
 	return c
 }
@@ -235,7 +235,7 @@ func (s *Shrinker) record(schedule *fault.Schedule, faultsOnly bool) outcome {
 		return outcome{flaky: true}
 	}
 	before := x.System.Schedule()
-	s.leads[before] = leadsOf(x, s.Causes)
+	s.leads[before] = leadsOf(x, s.Cause)
 	return outcome{entries: itemsOf(before), before: before, failure: x.Failure}
 }
 

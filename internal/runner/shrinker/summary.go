@@ -18,17 +18,18 @@ import (
 // would spend most of their runs on decisions of the scheduler, which no summary shows.
 
 // hasSummary reports whether the search ends with its summary.
-func (c *Config) hasSummary() bool { return len(c.Causes) > 0 && !c.IsThorough }
+func (c *Config) hasSummary() bool { return c.Cause != nil && !c.IsThorough }
 
 // decisionShare is the part of the budget for the decisions that are left at the end. They change only the story and the pin.
 const decisionShare = 16
 
 // searchForSummary removes what it can of the faults and the operations, and looks for other runs with fewer faults.
-// Such a run has other operations. So those wait while a run has more faults than a summary shows.
+// Such a run has other operations. So those wait while a run has more faults than a summary shows. They also wait while it
+// needs its random decisions, because such a run passes after nearly any change.
 func (s *Shrinker) searchForSummary(best outcome) outcome {
 	b := s.stepsFrom(best)
 	for b.reduceFaults(); len(b.faults) > 1; b.reduceFaults() {
-		if len(b.faults) <= run.MostFaultsInSummary {
+		if len(b.faults) <= run.MostFaultsInSummary && len(b.choices) == 0 {
 			b.reduceHastily((*bigSteps).removeOperations)
 		}
 		fewer := b.restartEarly()

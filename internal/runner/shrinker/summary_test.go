@@ -46,7 +46,7 @@ func (r staleRead) search(given leads) (*Shrinker, *fault.Schedule) {
 		Work:     time.Second,
 		Programs: true,
 		Budget:   forRuns(400),
-		Causes:   []finding.WorkloadCause{{}},
+		Cause:    new(finding.WorkloadCause),
 		given:    given,
 	})
 	s.Run = func(candidate *fault.Schedule, o RunOptions) *run.Result {

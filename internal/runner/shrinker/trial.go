@@ -54,9 +54,6 @@ func (s *Shrinker) execute(schedule *fault.Schedule, o RunOptions) *run.Result {
 	x := s.Run(schedule, o)
 	s.Runs++
 	s.budget.spend(Candidate{schedule, o}, x.Work())
-	if x.Fates != nil {
-		s.budget.spend(Candidate{Schedule: schedule}, x.Work())
-	}
 	s.budget.longest = max(s.budget.longest, time.Since(began))
 	if s.Abandoned == "" {
 		s.Abandoned = x.TimeoutReason
@@ -74,7 +71,7 @@ func (s *Shrinker) begin(c Candidate, local bool) func() Trial {
 	}
 	return func() Trial {
 		if wait != nil {
-			if t, ok := wait(); ok && (len(s.Causes) == 0 || c.Options.IsHasty || !s.same(t.Failure)) {
+			if t, ok := wait(); ok && (s.Cause == nil || c.Options.IsHasty || !s.same(t.Failure)) {
 				s.Runs++
 				s.budget.spend(c, t.Work)
 				return t

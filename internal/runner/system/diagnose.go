@@ -13,6 +13,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/postmortem"
 	"github.com/hmdsefi/faultline/internal/runner/report"
 	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/shrinker"
 	"github.com/hmdsefi/faultline/internal/runner/world/machines"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
@@ -54,16 +55,17 @@ func (k *Kind) Explain(ex *postmortem.Explainer, c postmortem.Case, full *run.Re
 	e := ex.Examine(c, full, f)
 	told := driver.Report{Text: ex.FailureText(e, full, f)}
 	if isFinding && full.System != nil {
-		ex.Reporter.Contain("naming the faults", func() { told.Diagnosis = diagnosisOf(e, full, f) })
+		ex.Reporter.Contain("naming the faults", func() { told.Diagnosis = diagnosisOf(e.Shrunk, full, f) })
 	}
 	return told
 }
 
-func diagnosisOf(e postmortem.Examined, full *run.Result, f *kernel.Failure) *report.Diagnosis {
+// diagnosisOf returns what a report has shown of a failure. small may be nil.
+func diagnosisOf(small *shrinker.Result, full *run.Result, f *kernel.Failure) *report.Diagnosis {
 	x, schedule := full, report.ScheduleOf(full, f)
 	var shrunk *fault.Schedule
-	if e.Shrunk != nil {
-		x, shrunk = e.Shrunk.Run, report.ScheduleOf(e.Shrunk.Run, e.Shrunk.Run.Failure)
+	if small != nil {
+		x, shrunk = small.Run, report.ScheduleOf(small.Run, small.Run.Failure)
 	} else if schedule.Shrunk { // such as a pin
 		schedule, shrunk = nil, schedule
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/postmortem"
 	"github.com/hmdsefi/faultline/internal/runner/report"
 	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/shrinker"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -27,18 +28,28 @@ func (k *Kind) causesIn(x *run.Result) []run.Fate {
 func diagnosisOfFates(fates []run.Fate, when string) *report.Diagnosis {
 	var all []report.Diagnosis
 	for _, f := range fates {
-		heading := report.Heading{Title: f.Title, Row: f.Row, When: when, Cause: f.Cause}
-		all = append(all, report.Diagnosis{
-			Cause:    finding.Cause{Workload: f.Cause, Damage: f.Damage},
-			Location: f.Location,
-			Describe: func(*kernel.Failure) report.Heading { return heading },
-		})
+		all = append(all, diagnosisOfFate(f, when))
 	}
+	return joined(all)
+}
+
+func diagnosisOfFate(f run.Fate, when string) report.Diagnosis {
+	heading := report.Heading{Title: f.Title, Row: f.Row, When: when, Cause: f.Cause}
+	return report.Diagnosis{
+		Cause:    finding.Cause{Workload: f.Cause, Damage: f.Damage},
+		Location: f.Location,
+		Describe: func(*kernel.Failure) report.Heading { return heading },
+	}
+}
+
+// joined returns the first diagnosis, with the others.
+func joined(all []report.Diagnosis) *report.Diagnosis {
 	all[0].Others = all[1:]
 	return &all[0]
 }
 
-// explainFates tells the causes of a run that no earlier report has told. Shrinking keeps all of them.
+// explainFates tells the causes of a run that no earlier report has told. Shrinking must keep only the first.
+// A run that has to keep several causes needs nearly all of its faults.
 func (k *Kind) explainFates(ex *postmortem.Explainer, c postmortem.Case, full *run.Result, f *kernel.Failure) driver.Report {
 	isFinding := c.Heading != nil
 	c.Heading = nil
@@ -53,6 +64,7 @@ func (k *Kind) explainFates(ex *postmortem.Explainer, c postmortem.Case, full *r
 	if len(fresh) > 0 && isFinding {
 		causes = fresh
 	}
+	causes = run.SimplestFirst(causes, f)
 	for _, f := range causes {
 		c.Causes, k.told = append(c.Causes, f.Cause), append(k.told, f.Cause)
 	}
@@ -62,11 +74,30 @@ func (k *Kind) explainFates(ex *postmortem.Explainer, c postmortem.Case, full *r
 		return told
 	}
 	ex.Reporter.Contain("naming the faults", func() {
-		ofFaults := diagnosisOf(e, full, f)
-		told.Diagnosis = diagnosisOfFates(causes, ofFaults.Describe(f).When)
-		for _, d := range told.Diagnosis.All() {
-			d.Schedule, d.Shrunk, d.Without = ofFaults.Schedule, ofFaults.Shrunk, ofFaults.Without
+		var all []report.Diagnosis
+		for _, fate := range causes {
+			all = append(all, diagnosisOfTold(fate, e.Shrunk, full, f))
 		}
+		told.Diagnosis = joined(all)
 	})
 	return told
+}
+
+// diagnosisOfTold returns the diagnosis of a fate, with the faults of the smallest run that has its cause. small may be nil.
+func diagnosisOfTold(fate run.Fate, small *shrinker.Result, full *run.Result, f *kernel.Failure) report.Diagnosis {
+	isRemoved := small != nil && small.Run.FateWith(fate.Cause) == nil
+	if isRemoved {
+		small = nil
+	}
+	ofFaults := diagnosisOf(small, full, f)
+	d := diagnosisOfFate(fate, ofFaults.Describe(f).When)
+	d.Schedule, d.Shrunk, d.Without = ofFaults.Schedule, ofFaults.Shrunk, ofFaults.Without
+	d.IsPoorlyShrunk = isRemoved || small != nil && keepsTooMuch(small)
+	return d
+}
+
+// keepsTooMuch reports whether a shrunk run has more faults than a summary shows, or several that it may not need.
+func keepsTooMuch(small *shrinker.Result) bool {
+	faults := len(small.After.Faults)
+	return faults > run.MostFaultsInSummary || faults > 1 && !small.Complete
 }
