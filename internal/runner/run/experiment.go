@@ -37,9 +37,13 @@ const (
 // startUpID ends the IDs of the faults of the start-up phase.
 const startUpID = "start-up#1"
 
-// InStartUp returns a fault as a part of the start-up phase.
+// InStartUp returns a fault as a part of the start-up phase. The quiet phase waits for that phase, so a node that
+// would be down until then starts again soon.
 func InStartUp(f fault.Fault) fault.Fault {
 	f.ID = path.Join(f.ID, startUpID)
+	if info, _ := f.Kind.Info(); info.Area == fault.AreaProcess && !info.Instant && f.For == 0 {
+		f.For = 100 * time.Millisecond
+	}
 	return f
 }
 

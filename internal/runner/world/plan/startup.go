@@ -43,7 +43,6 @@ func drawCrash(draws kernel.Stream, rules fault.Rules, took time.Duration) fault
 		Kind:   rule.Kind,
 		Target: rule.Target,
 		At:     time.Duration(draws.Between(1, 0, int64(took))),
-		For:    100 * time.Millisecond,
 	}
 	if n := int64(len(rule.Profiles)); n > 0 {
 		crash.Profile = rule.Profiles[draws.Between(2, 0, n-1)]
