@@ -360,7 +360,7 @@ func (r send) relays(original send, all []send) bool {
 	if isAnswer && original.order < r.order && original.connection == r.copyOf {
 		return true
 	}
-	if !isAnswer || original.order > r.order || original.payload != r.payload {
+	if !isAnswer || original.order > r.order || original.payload != r.payload || !r.hasUnusedAnswer(all) {
 		return false
 	}
 	isAsked := false
@@ -374,6 +374,22 @@ func (r send) relays(original send, all []send) bool {
 		isAsked = isAsked || request.connection == original.connection
 	}
 	return isAsked
+}
+
+// hasUnusedAnswer reports whether the server of a response has got its payload from another server, and has not passed
+// that answer to another client. Many requests have the same short answer.
+func (r send) hasUnusedAnswer(all []send) bool {
+	unused := 0
+	for _, s := range all {
+		switch isOfOwnCall := s.connection.Dialer == r.from; {
+		case s.order >= r.order || s.payload != r.payload:
+		case s.to == r.from && isOfOwnCall:
+			unused++
+		case s.from == r.from && !isOfOwnCall && s.channel != r.channel:
+			unused = max(unused-1, 0)
+		}
+	}
+	return unused > 0
 }
 
 func shareFunction(a, b *kernel.Code) bool {
