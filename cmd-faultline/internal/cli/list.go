@@ -119,7 +119,7 @@ func listed(dir string, e *shelf.Entry) listJSON {
 	r := e.Report
 	out.Result, out.Package, out.Test, out.Seed = string(r.Result), r.Package, r.Test, r.Seed.String()
 	out.Guided = r.Named().Guided()
-	if f := r.Failure; f != nil {
+	if f := r.Told(); f != nil {
 		out.Kind, out.Check, out.Message = f.Kind, f.Check, f.Message
 	}
 	return out

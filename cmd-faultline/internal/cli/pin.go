@@ -147,8 +147,8 @@ func seedFile(r *artifact.Report) []byte {
 // defaultPinName is the name of a pin that is given none: that of its failure.
 func defaultPinName(r *artifact.Report) string {
 	check := "pass"
-	if r.Failure != nil {
-		check = r.Failure.Check
+	if f := r.Told(); f != nil {
+		check = f.Check
 	}
 	return artifact.PinName(check, r.Named().Last())
 }

@@ -240,6 +240,9 @@ func (p *planner) planShrink(dir string) (jobs, error) {
 	key.Site = migrate.Site(key.Kind, strings.TrimPrefix(r.Signature, key.Signature()))
 	j := job{name: "shrink=" + r.Seed.String(), run: artifact.RunOf(a.Schedule), replay: a.Schedule, source: dir, expect: a.Schedule.Expect,
 		resume: &postmortem.Resumed{Dir: dir, Variant: r.Variant, Key: key, Command: r.Replay.Command, Why: r.Why}}
+	if len(r.Fates) > 0 {
+		j.resume.Fate = &r.Fates[0]
+	}
 	if slices.ContainsFunc(r.Files, func(f artifact.File) bool { return f.Name == artifact.MinimalFile }) {
 		j.resume.Small, err = pins.LoadSchedule(filepath.Join(dir, artifact.MinimalFile))
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {

@@ -97,7 +97,7 @@ func (ex *Explainer) Examine(c Case, full *run.Result, f *kernel.Failure) Examin
 		if note != "" {
 			return
 		}
-		if note = ex.shrunkBefore(c, f); note == "" && ex.canShrink(c, full, f) {
+		if note = ex.shrunkBefore(c, full, f); note == "" && ex.canShrink(c, full, f) {
 			progress = ex.announce(c, f)
 		} else {
 			ex.announceSeed(c)

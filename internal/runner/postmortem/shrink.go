@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
@@ -57,9 +58,9 @@ const internalError = "an internal error, see below"
 // newSearch completes the configuration of a search for a smaller run.
 func (ex *Explainer) newSearch(c Case, x *run.Result, f *kernel.Failure, from shrinker.Config) *shrinker.Shrinker {
 	if len(c.Causes) > 0 {
-		from.Cause = &c.Causes[0]
+		from.Fate = x.FateWith(c.Causes[0])
 	}
-	from.Run = keepingCause(c.Runner.ForShrinker(c.Config), f, from.Cause)
+	from.Run = keepingCause(c.Runner.ForShrinker(c.Config), f, from.Fate)
 	from.Unrestricted, from.Budget, from.Deadline = ex.Unrestricted, ex.Budget, ex.Deadline
 	from.IsPatient = ex.IsPatient
 	return shrinker.New(from.For(x, f))
@@ -128,7 +129,7 @@ func (ex *Explainer) announceSeed(c Case) {
 
 // shrunkBefore says where the result of earlier shrinking is, because a replay does not shrink
 // again unless FAULTLINE_SHRINK asks for it. It returns "" for a failure that was not shrunk.
-func (ex *Explainer) shrunkBefore(c Case, f *kernel.Failure) string {
+func (ex *Explainer) shrunkBefore(c Case, x *run.Result, f *kernel.Failure) string {
 	again := fmt.Sprintf("%sSHRINK=%v shrinks it again", env.Prefix, shrinker.DefaultBudget)
 	isAsked := ex.Env.Shrink != 0
 	if dir := os.Getenv(protocol.ReplayedVariable); dir != "" { // FAULTLINE_SHRINK is left over from the search
@@ -145,7 +146,11 @@ func (ex *Explainer) shrunkBefore(c Case, f *kernel.Failure) string {
 		return ""
 	}
 	schedule, err := pins.LoadSchedule(small)
-	if err != nil || !pins.Expects(schedule.Expect, f) {
+	if err != nil || schedule.Expect == nil {
+		return ""
+	}
+	isOfOtherCause := func(fate run.Fate) bool { return fate.Check == schedule.Expect.Check && fate.Check != f.Check }
+	if !pins.Expects(schedule.Expect, f) && !slices.ContainsFunc(x.Fates, isOfOtherCause) {
 		return ""
 	}
 	return fmt.Sprintf("it was shrunk before, to %v in %s; %s", wording.Count(schedule), small, again)
@@ -175,6 +180,7 @@ type Resumed struct {
 	Variant string          // of its run
 	Key     finding.Key     // of the failure
 	Command string          // that replays it
+	Fate    *artifact.Fate  // that its report tells first; nil unless the failure is of a workload
 	Small   *fault.Schedule // found before, nil if there is none
 	Why     *artifact.Why   // what is known of it, may be nil
 }
@@ -187,7 +193,7 @@ func (ex *Explainer) Resume(c Case, was *Resumed, full *run.Result, f *kernel.Fa
 		const format = "the run does not fail as it was recorded: now it is %q, it was %q"
 		return "", fmt.Errorf(format, signature, was.Key.Signature())
 	}
-	c.Causes = causesToResume(c, full, was.Small)
+	c.Causes = causesToResume(full, was.Fate)
 	memory := shrinker.ReadCache(was.Dir, signature)
 	defer memory.KeepIn(was.Dir)()
 	var small *shrinker.Result

@@ -172,7 +172,7 @@ func checkLine(check, message string) string {
 // hasWaited says that its check has waited in vain for the system to recover.
 func writeCheck(b *strings.Builder, j Job, told *run.Result, f *kernel.Failure, hasWaited bool) {
 	fates := told.FatesWith(j.Causes)
-	if last := fates[len(fates)-1]; !last.Summary.Explains(reported(told.Failure)) {
+	if last := fates[len(fates)-1]; !last.Summary.Explains(reported(told.Failure)) || !failure.Same(told.Failure, f) {
 		b.WriteString(checkLine(last.Check, last.Message) + "\n")
 		return
 	}

@@ -82,7 +82,7 @@ func (e *evidence) addTo(f *artifact.Finding, cause finding.WorkloadCause) {
 	if r := e.saved.shrunk; r != nil {
 		f.Shrunk = &artifact.ShrunkRun{Reduction: e.saved.reduction, Details: heading.beyondTitle(r.Failure.Message), Replay: e.saved.shrunkReplay()}
 	}
-	if f.Fates, f.Pages = v.fates, v.pages; len(v.fates) > 0 && v.isOfOtherCheck {
+	if f.Fates, f.Pages = v.fates, v.pages; len(v.fates) > 0 && (v.isOfOtherCheck || v.fates[0].Check != e.failure.Check) {
 		if f.Details = v.fates[0].Message; f.Shrunk != nil {
 			f.Shrunk.Details = f.Details
 		}

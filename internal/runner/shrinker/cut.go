@@ -38,6 +38,6 @@ func (s *Shrinker) cutAt(violated kernel.Time) *Result {
 	if !ok {
 		return nil
 	}
-	s.leads[recorded] = leadsOf(x, s.Cause)
+	s.leads[recorded] = leadsOf(x, s.Fate)
 	return s.result(recorded, x)
 }

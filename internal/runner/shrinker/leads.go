@@ -5,7 +5,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/runner/choice"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
@@ -25,16 +24,16 @@ type leads struct {
 	takeover   time.Duration
 }
 
-// leadsOf returns the leads of a recorded run. cause may be nil.
-func leadsOf(x *run.Result, cause *finding.WorkloadCause) leads {
+// leadsOf returns the leads of a recorded run, for the cause of a fate of the original run. That fate may be nil.
+func leadsOf(x *run.Result, original *run.Fate) leads {
 	l := leads{texts: x.System.Words.Operations}
 	if w := x.System.Workload; w != nil {
 		l.firstWrite, l.takeover = x.System.Cluster().Ready+w.FirstWrite, w.Takeover
 	}
-	if cause == nil {
+	if original == nil {
 		return l
 	}
-	fate := x.FateWith(*cause)
+	fate := x.FateWith(original.Cause)
 	if fate == nil {
 		return l
 	}

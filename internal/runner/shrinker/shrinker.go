@@ -22,7 +22,6 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
-	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
@@ -64,8 +63,9 @@ type Config struct {
 	Workers      Workers              // run candidates ahead of the search; may be nil
 	Progress     func(summary string) // is told of each smaller schedule; may be nil
 
-	// Cause is nil unless the failure is of a workload. Run repeats each run that fails in the same way, to find it. Workers cannot do that.
-	Cause *finding.WorkloadCause
+	// Fate has the cause to keep, if the failure is of a workload. Run repeats each run that fails in the same way, to find
+	// its causes. Workers cannot do that.
+	Fate *run.Fate
 	// IsThorough lets the search of such a failure go on when its summary no longer changes.
 	IsThorough bool
 
@@ -76,9 +76,9 @@ type Config struct {
 	given leads // of Schedule
 }
 
-// For returns the configuration with the fields set that describe a recorded run and its failure. Set the cause first.
+// For returns the configuration with the fields set that describe a recorded run and its failure. Set the fate first.
 func (c Config) For(x *run.Result, f *kernel.Failure) Config {
-	c.Schedule, c.Failure, c.given, c.Rules = x.System.Schedule(), f, leadsOf(x, c.Cause), x.System.Rules
+	c.Schedule, c.Failure, c.given, c.Rules = x.System.Schedule(), f, leadsOf(x, c.Fate), x.System.Rules
 	c.Work, c.Patience, c.Programs = x.Work(), x.Patience, x.System.HasPrograms
 	return c
 }
@@ -223,8 +223,13 @@ func (s *Shrinker) replayable(given *fault.Schedule, run *run.Result) (replays *
 }
 
 // same reports whether f is the failure that shrinking keeps. f is nil for a run that passed.
-func (s *Shrinker) same(f *kernel.Failure) bool {
-	return failure.Same(f, s.Failure)
+func (s *Shrinker) same(f *kernel.Failure) bool { return IsKept(f, s.Failure, s.Fate) }
+
+// IsKept reports whether a run that ends with f fails like the original run. A run fails by the first final check that it
+// breaks. So a fate of a later check shows in the failure only when shrinking has removed the others. f and fate may be nil.
+func IsKept(f, original *kernel.Failure, fate *run.Fate) bool {
+	isOfFate := f != nil && fate != nil && fate.Check != original.Check && f.Kind == failure.KindFinal && f.Check == fate.Check
+	return isOfFate || failure.Same(f, original)
 }
 
 // record runs a schedule, and returns all that happened in the run as an outcome. The outcome is
@@ -235,7 +240,7 @@ func (s *Shrinker) record(schedule *fault.Schedule, faultsOnly bool) outcome {
 		return outcome{flaky: true}
 	}
 	before := x.System.Schedule()
-	s.leads[before] = leadsOf(x, s.Cause)
+	s.leads[before] = leadsOf(x, s.Fate)
 	return outcome{entries: itemsOf(before), before: before, failure: x.Failure}
 }
 

@@ -18,7 +18,7 @@ import (
 // would spend most of their runs on decisions of the scheduler, which no summary shows.
 
 // hasSummary reports whether the search ends with its summary.
-func (c *Config) hasSummary() bool { return c.Cause != nil && !c.IsThorough }
+func (c *Config) hasSummary() bool { return c.Fate != nil && !c.IsThorough }
 
 // decisionShare is the part of the budget for the decisions that are left at the end. They change only the story and the pin.
 const decisionShare = 16

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
-	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/runner/choice"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
@@ -46,7 +45,7 @@ func (r staleRead) search(given leads) (*Shrinker, *fault.Schedule) {
 		Work:     time.Second,
 		Programs: true,
 		Budget:   forRuns(400),
-		Cause:    new(finding.WorkloadCause),
+		Fate:     new(run.Fate),
 		given:    given,
 	})
 	s.Run = func(candidate *fault.Schedule, o RunOptions) *run.Result {

@@ -71,7 +71,7 @@ func (s *Shrinker) begin(c Candidate, local bool) func() Trial {
 	}
 	return func() Trial {
 		if wait != nil {
-			if t, ok := wait(); ok && (s.Cause == nil || c.Options.IsHasty || !s.same(t.Failure)) {
+			if t, ok := wait(); ok && (s.Fate == nil || c.Options.IsHasty || !s.same(t.Failure)) {
 				s.Runs++
 				s.budget.spend(c, t.Work)
 				return t
