@@ -289,6 +289,21 @@ func TestSearchReachesStartUpAndRecovery(t *testing.T) {
 	})
 }
 
+func TestCrashInStartUpEndsThoughItsRuleHasNoLength(t *testing.T) {
+	needsPrograms(t)
+	ContinueSimulated(t)
+	Run(t, Options{Seeds: 20, ColdStarts: 1}, func(w *World) {
+		w.Ready(Listens(80), w.GoServer("app", func(*Node) {
+			_ = os.WriteFile("key", []byte("secret"), 0o600)
+			panic(http.ListenAndServe(":80", nil))
+		}))
+		rules := rareKills()
+		rules[0].For = fault.Span{}
+		w.Faults(rules)
+		w.Final("the run ends", func() error { return nil })
+	})
+}
+
 func TestConnectionsThatPileUp(t *testing.T) {
 	needsPrograms(t)
 	ContinueSimulated(t)
