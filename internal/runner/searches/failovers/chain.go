@@ -44,6 +44,7 @@ const (
 	Itself   Role = ""
 	Leader   Role = "l" // the server of the victim's kind that sends the most messages
 	Follower Role = "f" // any other server of that kind
+	Busiest  Role = "b" // like Leader, but the victim itself if no server clearly leads
 )
 
 // These words stand for moments and follow-ups in a name, so they never change.
@@ -77,7 +78,7 @@ func (c *Chain) Name() string {
 
 var chainParts = sync.OnceValues(func() (head, link *regexp.Regexp) {
 	return regexp.MustCompile(`^chain\.(\d{1,12})\.(\d{1,12})\.(\d{1,15})\.([1-9]\d{0,9})(\.stalls)?$`),
-		regexp.MustCompile(`^([a-z0-9-]+)\.(\d{1,4})([lf]?)\.([a-z]+)\.(\d{1,12})\.([a-z]+)$`)
+		regexp.MustCompile(`^([a-z0-9-]+)\.(\d{1,4})([lfb]?)\.([a-z]+)\.(\d{1,12})\.([a-z]+)$`)
 })
 
 // parseChain returns the chain that has a name, or nil.

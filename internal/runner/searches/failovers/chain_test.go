@@ -112,3 +112,17 @@ func TestEqualFollowersCountAsOneVictim(t *testing.T) {
 		}
 	}
 }
+
+func TestElectionsLookForALeaderThatTheProbesHaveMissed(t *testing.T) {
+	table, elections := probedTable(workloadCluster(), time.Second, time.Second, time.Second), 0
+	for _, c := range table.Cases() {
+		if l, ok := table.linkOf(c); ok && l.FollowUp == InElection {
+			if elections++; l.Role != Busiest {
+				t.Fatalf("the victim of an election has the role %q, want %q", l.Role, Busiest)
+			}
+		}
+	}
+	if elections == 0 {
+		t.Error("the table has no election")
+	}
+}

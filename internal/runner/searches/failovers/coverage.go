@@ -25,6 +25,7 @@ type coverage struct {
 	mayStall     bool          // the test expects no takeover
 	needed       []string      // the servers for which it expects none
 	isTimed      bool          // FAULTLINE_FOR replaces the budget
+	isOver       bool          // the search has been through its table
 
 	servers       []string
 	probes        int    // that have fired
@@ -122,6 +123,10 @@ func (c *coverage) account() report.Account {
 		a.Notes = []string{c.noTakeover()}
 	case c.lacksTakeover():
 		a.Warnings = []string{c.noTakeover()}
+	}
+	if c.isOver && tried < all {
+		const why = "their moments did not come, or the latest seeds have other cases"
+		a.Notes = append(a.Notes, fmt.Sprintf("the search has been through its table, but has not tried %d of its %d failovers; %s", all-tried, all, why))
 	}
 	return a
 }

@@ -56,3 +56,13 @@ func TestFailedProbeIsInTheSummary(t *testing.T) {
 		t.Errorf("the summary says %q", got)
 	}
 }
+
+func TestFinishedSearchSaysWhatItHasNotTried(t *testing.T) {
+	for isOver, want := range map[bool]int{false: 0, true: 1} {
+		c := coverage{isOver: isOver}
+		c.list([]Case{{Situation: Situation{FollowUp: Sleeper}}})
+		if got := c.account().Notes; len(got) != want {
+			t.Errorf("if the search is over (%v), the notes are %q; want %d", isOver, got, want)
+		}
+	}
+}

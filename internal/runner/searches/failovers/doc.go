@@ -37,9 +37,12 @@
 // # Chains
 //
 // With a workload, a [Chain] plays several cases in one run. They share the start of the cluster and the final reads. A chain
-// takes the server that sends the most messages for the leader. Its clients rest while nothing changes, and read the keys that are
-// written once after each takeover. If a takeover does not come, its victim stays outside of the core, so no later fault hides
-// that stall. The cases of a chain that fails all get runs of their own, so an accepted failure hides no other.
+// takes the server that sends the most messages for the leader. It takes the first server that syncs without a leader for a
+// candidate, so a frequent sync of another file can mislead the follow-up "sleeper".
+//
+// The clients of a chain rest while nothing changes, and read the keys that are written once after each takeover. If a takeover
+// does not come, its victim stays outside of the core, so no later fault hides that stall. The cases of a chain that fails all
+// get runs of their own, so an accepted failure hides no other.
 //
 // With a fixed number of seeds, or without outages of minutes, a chain keeps about the usual length of a run. No chain outlasts
 // the longest outage, so a slow system gets short chains.

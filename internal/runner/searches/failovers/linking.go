@@ -65,6 +65,9 @@ func (t *Table) linkOf(c Case) (l Link, ok bool) {
 	if s.Length == UntilMovedOn {
 		l.For = first.For
 	}
+	if l.Role == Itself && s.FollowUp.needsLeader() && !t.hasShards() { // the probes may have missed a leader
+		l.Role = Busiest
+	}
 	d := t.takedowns[indexOf(t.takedowns, first.Takedown, c.Victim)]
 	return l, t.isLinkable(d) && followUpWords[s.FollowUp] != "" && (s.Length == UntilTakeover || s.Length == UntilMovedOn)
 }

@@ -44,6 +44,8 @@ type play struct {
 	Link
 	victim string
 	since  time.Duration // when it has left
+
+	hasMissed bool // the event has not come that its follow-up is about
 }
 
 // addLink adds the steps of a link. The first link of a chain repeats its seed so far, so its victim still has its role.
@@ -51,6 +53,8 @@ func (p *pilot) addLink(l Link, isFirst bool) {
 	s := &play{pilot: p, Link: l, victim: p.servers[l.Victim]}
 	if !isFirst {
 		s.awaitTakeover()
+	}
+	if !isFirst || l.Role == Busiest {
 		s.findVictim()
 	}
 	hasCome := false
@@ -68,13 +72,13 @@ func (p *pilot) addLink(l Link, isFirst bool) {
 		s.addFollowUp()
 		p.then(func() {
 			p.bringBack(p.servers...)
-			p.played = append(p.played, true)
+			p.played = append(p.played, !s.hasMissed)
 		})
 		p.steps = append(p.steps, later...)
 	})
 }
 
-// findVictim gives the link the server that has its role now. The link gets no victim unless one server clearly leads.
+// findVictim gives the link the server that has its role now. A leader or a follower exists only if one server clearly leads.
 func (s *play) findVictim() {
 	if s.Role == Itself {
 		return
@@ -102,9 +106,10 @@ func (s *play) findVictim() {
 	})
 	s.then(func() {
 		switch {
+		case !isClear() && s.Role == Busiest:
 		case !isClear():
 			s.victim = ""
-		case s.Role == Leader:
+		case s.Role != Follower:
 			s.victim = kind[0]
 		case s.victim == kind[0]:
 			s.victim = kind[1]
@@ -260,6 +265,7 @@ func (s *play) interruptElection() {
 			return true
 		}}
 	})
+	s.then(func() { s.hasMissed = struck == nil })
 	if mayStopQuorum(s.takedowns) && s.draws.Below(3) == 0 {
 		s.then(func() { s.strike(struck, fault.PowerLoss, fault.Kill) })
 		s.wait(s.Takeover / briefly)
@@ -314,6 +320,7 @@ func (s *play) keepCandidateAsleep() {
 		}}
 	})
 	s.then(func() {
+		s.hasMissed = sleeper == ""
 		s.bringBack(s.victim)
 		if i := indexOf(s.takedowns, s.Takedown, sleeper); i >= 0 {
 			s.takeAway(s.takedowns[i])

@@ -29,7 +29,7 @@ type pilot struct {
 	away   []absence
 	faults int             // that have been added
 	began  []time.Duration // of the links so far
-	played []bool          // for each link that is over, whether its moment has come
+	played []bool          // for each link that is over, whether its moments have come
 }
 
 // step does something, and returns the cue of the next step. The zero cue waits for nothing.

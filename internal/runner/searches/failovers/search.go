@@ -313,7 +313,7 @@ func (s *strategy) learnBase(seen *Observation, o *search.Outcome) {
 }
 
 func (s *strategy) Claim(c *search.Claim) {
-	if s.coverage.made > 0 {
+	if s.coverage.isOver = s.round == search.Repetition; s.coverage.made > 0 {
 		c.Accounts = append(c.Accounts, s.coverage.account())
 	}
 	if c.Lead != nil && s.round != search.Repetition {

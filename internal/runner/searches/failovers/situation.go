@@ -60,8 +60,11 @@ const (
 )
 
 // needsPilot reports whether the faults of a follow-up depend on what the system does, so that only a [Chain] can have them.
-func (f FollowUp) needsPilot() bool {
-	return f == VictimLeads || f == Comeback || f == InElection || f == Rivals || f == Sleeper
+func (f FollowUp) needsPilot() bool { return f == VictimLeads || f.needsLeader() }
+
+// needsLeader reports whether a follow-up is about the election that its first fault causes.
+func (f FollowUp) needsLeader() bool {
+	return f == Comeback || f == InElection || f == Rivals || f == Sleeper
 }
 
 // Case is a situation with its run for one seed.
