@@ -269,6 +269,7 @@ func (f *findings) groups() [][]*sighting {
 	groups := finding.GroupCauses(sure, func(s *sighting) finding.Cause { return s.Cause })
 	for _, group := range groups {
 		putWorstFirst(group)
+		putReportedFirst(group)
 		hasLine := func(s *sighting) bool { return s.Location.At.Place != "" }
 		lacksDrain := func(s *sighting) bool { return hasLine(s) && s.Cause.LacksDrain() } // its line explains the others
 		if i := slices.IndexFunc(group, lacksDrain); i > 0 {
@@ -297,6 +298,19 @@ func putWorstFirst(group []*sighting) {
 	}
 	copy(group[1:], group[:i])
 	group[0] = worst
+}
+
+// putReportedFirst lets a cause with a report tell the finding of a workload, if its harm is the same.
+// A cause gets none if it joins one that has.
+func putReportedFirst(group []*sighting) {
+	hasReport := func(s *sighting) bool {
+		return (s.Schedule != nil || s.Shrunk != nil) && s.Cause.Workload.Damage == group[0].Cause.Workload.Damage
+	}
+	if i := slices.IndexFunc(group, hasReport); i > 0 && group[0].Cause.IsOfWorkload() {
+		reported := group[i]
+		copy(group[1:], group[:i])
+		group[0] = reported
+	}
 }
 
 // list returns the findings as a summary has them.

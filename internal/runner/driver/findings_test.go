@@ -3,6 +3,7 @@ package driver
 import (
 	"testing"
 
+	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/runner/report"
 	"github.com/hmdsefi/faultline/internal/runner/run"
@@ -73,5 +74,19 @@ func TestPoorlyShrunkCauseGetsOneMoreReport(t *testing.T) {
 	}
 	if last := f.all[len(f.all)-1]; len(f.all) != 2 || last.job.name != "a failover with one cause" || last.runs != 5 {
 		t.Errorf("the last of %d findings is told by %s, and has %d runs", len(f.all), last.job.name, last.runs)
+	}
+}
+
+func TestCauseWithAReportTellsItsFinding(t *testing.T) {
+	late := finding.WorkloadCause{Workload: "Keys", Damage: finding.StaleResponse, Place: "main.go:9", IsBehind: true}
+	for _, fates := range [][]finding.Fate{{finding.Withheld, finding.Unreceived}, {finding.Unreceived, finding.Withheld}} {
+		f := new(findings)
+		for _, late.Fate = range fates {
+			f.all = append(f.all, &sighting{Diagnosis: report.Diagnosis{Cause: finding.Cause{Workload: late}}, isTold: true})
+		}
+		f.all[0].Schedule = new(fault.Schedule)
+		if groups := f.groups(); len(groups) != 1 || groups[0][0] != f.all[0] {
+			t.Errorf("%q tells the first of %d findings, and %q has the report", groups[0][0].Cause.Workload.Fate, len(groups), fates[0])
+		}
 	}
 }
