@@ -296,21 +296,24 @@ func putWorstFirst(group []*sighting) {
 	if mildest := group[0]; mildest.Cause.Trigger == finding.NoFault && mildest.Location.At.Place != "" {
 		worst.Location = mildest.Location
 	}
-	copy(group[1:], group[:i])
-	group[0] = worst
+	moveToFront(group, i)
 }
 
 // putReportedFirst lets a cause with a report tell the finding of a workload, if its harm is the same.
-// A cause gets none if it joins one that has.
+// A cause gets no report if it joins a cause that has one.
 func putReportedFirst(group []*sighting) {
 	hasReport := func(s *sighting) bool {
 		return (s.Schedule != nil || s.Shrunk != nil) && s.Cause.Workload.Damage == group[0].Cause.Workload.Damage
 	}
 	if i := slices.IndexFunc(group, hasReport); i > 0 && group[0].Cause.IsOfWorkload() {
-		reported := group[i]
-		copy(group[1:], group[:i])
-		group[0] = reported
+		moveToFront(group, i)
 	}
+}
+
+func moveToFront(group []*sighting, i int) {
+	s := group[i]
+	copy(group[1:], group[:i])
+	group[0] = s
 }
 
 // list returns the findings as a summary has them.
