@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
@@ -23,6 +24,17 @@ type brokenServer struct {
 	hasStarted bool
 }
 
+// Start also syncs a file that has nothing to do with an election, so a chain must tell the syncs apart.
+func (s *brokenServer) Start() {
+	s.Server.Start()
+	s.node.Go("metrics", func(p *kernel.Proc) {
+		file, err := s.node.Disk().In(p).Create("metrics")
+		for ; err == nil; err = file.Sync() {
+			p.Sleep(20 * time.Millisecond)
+		}
+	})
+}
+
 func (s *brokenServer) Receive(from string, msg any) {
 	if s.log == nil {
 		return
@@ -30,14 +42,20 @@ func (s *brokenServer) Receive(from string, msg any) {
 	if !s.hasStarted && s.bug == "forgets its term" && s.role == follower && s.node.Boot() > 1 {
 		s.log.Term = 0
 	}
+	if !s.hasStarted && s.bug == "forgets its vote" && s.role == follower && s.node.Boot() > 1 {
+		s.log.Vote = ""
+	}
 	s.hasStarted = true
 	switch m := msg.(type) {
 	case voteRequest:
 		if s.bug == "votes twice" && s.role == follower {
 			s.log.Vote = ""
 		}
-		if last, _ := s.log.Last(); s.bug == "gives way to a late rival" && s.role == candidate && m.Term == s.log.Term && m.Last < last {
-			s.role, s.log.Vote, m.Last = follower, "", last
+		last, lastTerm := s.log.Last()
+		givesWay := s.bug == "gives way to a shorter log" && m.LastTerm == lastTerm && m.Last < last ||
+			s.bug == "gives way to a log of an older term" && m.LastTerm < lastTerm
+		if givesWay && s.role == candidate && m.Term == s.log.Term {
+			s.role, s.log.Vote, m.Last, m.LastTerm = follower, "", last, lastTerm
 			msg = m
 		}
 	case appendRequest:
@@ -76,11 +94,13 @@ func TestChainsFindBrokenRules(t *testing.T) {
 		return
 	}
 	for bug, link := range map[string]string{
-		"keeps its uncommitted entries": "cut.0l.reply.0.leads",
-		"forgets its term":              "cut.0l.reply.0.comeback",
-		"votes twice":                   "kill.0l.reply.0.rivals",
-		"gives way to a late rival":     "pause-stop-clock.0l.reply.0.sleeper",
-		"none":                          "pause.0l.reply.0.election",
+		"keeps its uncommitted entries":       "cut.0l.reply.0.leads",
+		"forgets its term":                    "cut.0l.reply.0.comeback",
+		"forgets its vote":                    "kill.0l.reply.0.revote",
+		"gives way to a log of an older term": "pause-stop-clock.0l.reply.0.winner",
+		"votes twice":                         "kill.0l.reply.0.rivals",
+		"gives way to a shorter log":          "pause-stop-clock.0l.reply.0.sleeper",
+		"none":                                "pause.0l.reply.0.election",
 	} {
 		t.Run(bug, func(t *testing.T) {
 			plain := link[:strings.LastIndex(link, ".")] + ".heal"

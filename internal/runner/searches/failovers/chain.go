@@ -58,7 +58,9 @@ var (
 		Comeback:        "comeback",
 		InElection:      "election",
 		Rivals:          "rivals",
+		Revote:          "revote",
 		Sleeper:         "sleeper",
+		Winner:          "winner",
 	}
 )
 

@@ -38,7 +38,7 @@
 //
 // With a workload, a [Chain] plays several cases in one run. They share the start of the cluster and the final reads. A chain
 // takes the server that sends the most messages for the leader. It takes the first server that syncs without a leader for a
-// candidate, so a frequent sync of another file can mislead the follow-up "sleeper".
+// candidate. It ignores the syncs of a file that no message has ever waited for.
 //
 // The clients of a chain rest while nothing changes, and read the keys that are written once after each takeover. If a takeover
 // does not come, its victim stays outside of the core, so no later fault hides that stall. The cases of a chain that fails all

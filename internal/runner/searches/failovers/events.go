@@ -19,7 +19,8 @@ type event struct {
 	peer   string // that a message is for
 
 	calledAt    time.Duration // of a write
-	followsSync bool          // the server has synced its disk since its last message to that peer, as it does before a vote
+	mayPromise  bool          // of a sync; see [syncedFiles.mayHoldPromise]
+	followsSync bool          // the server has made such a sync since its last message to that peer, as it does before a vote
 }
 
 type eventKind int
@@ -41,12 +42,17 @@ func watch(system fault.System, workload *run.Workload, names []string, take fun
 
 	type link struct{ from, to string }
 	syncs, syncsAtMessage := map[string]int{}, map[link]int{}
+	files := newSyncedFiles()
 	for _, volume := range system.Disks.Volumes() {
 		if server := volume.Node().Name(); slices.Contains(names, server) {
 			volume.OnOp(func(op simdisk.Op, when simdisk.When) {
+				files.noteOp(server, op, when, system.Sim.Now())
 				if op.Kind == simdisk.Sync && when == simdisk.Before {
-					syncs[server]++
-					take(event{kind: syncBegun, server: server})
+					e := event{kind: syncBegun, server: server, mayPromise: files.mayHoldPromise(op.Path)}
+					if e.mayPromise {
+						syncs[server]++
+					}
+					take(e)
 				}
 			})
 		}
@@ -58,6 +64,7 @@ func watch(system fault.System, workload *run.Workload, names []string, take fun
 		}
 		switch isFromServer := slices.Contains(names, m.From); {
 		case op == simnet.Sending && isFromServer:
+			files.noteMessage(m.From, system.Sim.Now())
 			l := link{m.From, m.To}
 			followsSync := syncsAtMessage[l] != syncs[m.From]
 			syncsAtMessage[l] = syncs[m.From]

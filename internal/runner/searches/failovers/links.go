@@ -34,6 +34,8 @@ func (l Link) length(takeover time.Duration) time.Duration {
 		return first + takeover/watching
 	case OtherInCatchUp:
 		return first + takeover*3/4
+	case Winner:
+		return first + takeover*5/2
 	}
 	return first + takeover*7/4
 }
@@ -198,8 +200,12 @@ func (s *play) addFollowUp() {
 		s.interruptElection()
 	case Rivals:
 		s.wakeRivals(slices.Concat(groups...))
+	case Revote:
+		s.restartVoters()
 	case Sleeper:
 		s.keepCandidateAsleep()
+	case Winner:
+		s.keepWinnerAsleep()
 	default:
 		s.moveOn()
 	}
@@ -238,99 +244,6 @@ func (s *play) comeBack(groups [][]string) {
 	s.then(func() { s.bringBack(s.victim) })
 	s.serve()
 	s.takeTurns(groups[1:])
-}
-
-// mostPromises is how many messages an election has that follow a sync: a request for votes, a vote, a first entry and its
-// acknowledgment.
-const mostPromises = 4
-
-// interruptElection strikes the sender or the receiver of a message of the election. That server restarts, or it leaves while the
-// old leader returns. It is needed afterward.
-func (s *play) interruptElection() {
-	var struck []string
-	s.wait(s.Takeover / briefly) // for the writes that have begun
-	s.await(func() cue {
-		left, strikesSender := s.draws.Below(mostPromises), s.draws.Below(2) == 0
-		return cue{limit: patience * s.Takeover, is: func(e event) bool {
-			if e.kind != messageSent || !e.followsSync || s.isAway(e.server) || s.isAway(e.peer) {
-				return e.kind == writeConfirmed && e.calledAt > s.since
-			}
-			if left > 0 {
-				left--
-				return false
-			}
-			if struck = []string{e.peer}; strikesSender {
-				struck[0] = e.server
-			}
-			return true
-		}}
-	})
-	s.then(func() { s.hasMissed = struck == nil })
-	if mayStopQuorum(s.takedowns) && s.draws.Below(3) == 0 {
-		s.then(func() { s.strike(struck, fault.PowerLoss, fault.Kill) })
-		s.wait(s.Takeover / briefly)
-		s.then(func() { s.bringBack(struck...) })
-	} else {
-		s.then(func() {
-			s.bringBack(s.victim)
-			s.strikeInAnyWay(struck, fault.OneWay)
-		})
-	}
-	s.serve()
-	s.then(func() {
-		others := slices.DeleteFunc(s.kind(), func(server string) bool { return slices.Contains(struck, server) })
-		s.bringBack(s.servers...)
-		s.strikeInAnyWay(others[s.draws.Below(uint64(len(others))):][:1])
-	})
-	s.serve()
-}
-
-// wakeRivals makes several candidates at once. It pauses the other servers until their timeouts have passed, and resumes them together.
-// They mostly reach each other only through the old leader, so no candidate hears of its rival.
-func (s *play) wakeRivals(others []string) {
-	s.wait(s.Takeover / briefly) // for the messages that are on their way
-	s.then(func() { s.strike(others, fault.Pause) })
-	s.wait(s.Takeover)
-	s.then(func() { s.bringBack(s.victim) })
-	s.wait(s.Takeover / ticks)
-	s.then(func() {
-		s.bringBack(others...)
-		isAroundVictim := func(d Takedown) bool {
-			return d.Way == "bridge" && d.isPlain() && !slices.Contains(slices.Concat(d.Faults[0].Target.Nodes, d.Faults[0].Peers), s.victim)
-		}
-		if i := slices.IndexFunc(s.takedowns, isAroundVictim); i >= 0 && s.draws.Below(4) > 0 {
-			s.takeAway(s.takedowns[i])
-		}
-	})
-	s.serve()
-	s.wait(s.Takeover / watching)
-}
-
-// keepCandidateAsleep moves the pause from the leader to the first server that syncs afterward. That candidate sleeps while the old
-// leader serves. It resumes in the next election, and then acts on what it knew in the first.
-func (s *play) keepCandidateAsleep() {
-	var sleeper string
-	s.wait(s.Takeover / briefly) // for the writes that have begun
-	s.await(func() cue {
-		return cue{limit: s.Takeover, is: func(e event) bool {
-			if e.kind == syncBegun && !s.isAway(e.server) {
-				sleeper = e.server
-			}
-			return sleeper != ""
-		}}
-	})
-	s.then(func() {
-		s.hasMissed = sleeper == ""
-		s.bringBack(s.victim)
-		if i := indexOf(s.takedowns, s.Takedown, sleeper); i >= 0 {
-			s.takeAway(s.takedowns[i])
-		}
-	})
-	s.serve()
-	s.then(func() { s.strikeInAnyWay([]string{s.victim}) })
-	s.wait(s.Takeover * 3 / 4)
-	s.then(func() { s.bringBack(sleeper) })
-	s.serve()
 }
 
 // strike takes some servers away, each with the first of some kinds of fault that the rules allow.

@@ -1,5 +1,7 @@
 package failovers
 
+import "slices"
+
 // Situation is one combination of the table's choices. It means the same for every seed.
 type Situation struct {
 	// Rank stands for the victim. The server that clients miss for longest has the rank 0, such as a leader.
@@ -56,7 +58,9 @@ const (
 	Comeback    FollowUp = "the victim's return to servers that have restarted"
 	InElection  FollowUp = "a fault in the middle of the election"
 	Rivals      FollowUp = "several candidates at once"
+	Revote      FollowUp = "a second election whose voters have just restarted"
 	Sleeper     FollowUp = "a candidate that sleeps until the next election"
+	Winner      FollowUp = "a winner that sleeps before its first write, and then a candidate"
 )
 
 // needsPilot reports whether the faults of a follow-up depend on what the system does, so that only a [Chain] can have them.
@@ -64,7 +68,7 @@ func (f FollowUp) needsPilot() bool { return f == VictimLeads || f.needsLeader()
 
 // needsLeader reports whether a follow-up is about the election that its first fault causes.
 func (f FollowUp) needsLeader() bool {
-	return f == Comeback || f == InElection || f == Rivals || f == Sleeper
+	return slices.Contains([]FollowUp{Comeback, InElection, Rivals, Revote, Sleeper, Winner}, f)
 }
 
 // Case is a situation with its run for one seed.
