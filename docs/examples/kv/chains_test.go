@@ -70,7 +70,10 @@ func (s *brokenServer) Receive(from string, msg any) {
 func brokenCluster(bug string) func(*faultline.World) {
 	return func(w *faultline.World) {
 		names := []string{"n1", "n2", "n3"}
-		w.Servers(3, func(n *faultline.Node) kernel.Handler {
+		if os.Getenv("FIVE_SERVERS") != "" {
+			names = append(names, "n4", "n5")
+		}
+		w.Servers(len(names), func(n *faultline.Node) kernel.Handler {
 			return &brokenServer{Server: NewServer(n, names, Bugs{}), bug: bug}
 		})
 		workload.Add(w, workload.Options{LargestValue: 1}, Keys())
@@ -118,6 +121,15 @@ func TestChainsFindBrokenRules(t *testing.T) {
 			}
 			wantExactReplay(t, artifacts, brokenCluster(bug))
 		})
+	}
+}
+
+func TestChainFindsForgottenVoteAmongFiveServers(t *testing.T) {
+	t.Setenv("FIVE_SERVERS", "1")
+	for bug, wantsPass := range map[string]bool{"none": true, "forgets its vote": false} {
+		if output, _ := runChain(t, bug, "kill.0l.reply.0.revote"); strings.Contains(output, "\nPASS\n") != wantsPass {
+			t.Errorf("the chain has the wrong verdict for the bug %q:\n%s", bug, output)
+		}
 	}
 }
 

@@ -48,7 +48,7 @@ func (s *play) interruptElection() {
 	}
 	s.serve()
 	s.then(func() {
-		others := slices.DeleteFunc(s.kind(), func(server string) bool { return slices.Contains(struck, server) })
+		others := without(s.kind(), struck...)
 		s.bringBack(s.servers...)
 		s.strikeInAnyWay(others[s.draws.Below(uint64(len(others))):][:1])
 	})
@@ -110,27 +110,27 @@ func (s *play) keepWinnerAsleep() {
 // little earlier, so it asks them for the same vote. The winner resumes without hearing of that rival.
 func (s *play) restartVoters() {
 	var winner string
-	var voters []string
+	var voters, winnersSide []string
 	s.awaitVote(&winner)
 	s.then(func() {
 		s.hasMissed = winner == ""
-		voters = slices.DeleteFunc(s.kind()[1:], func(server string) bool { return server == winner })
+		voters = without(s.kind(), s.victim, winner)
 		s.strike([]string{winner}, fault.Pause)
 	})
 	s.wait(s.Takeover / briefly) // for the other votes
 	s.then(func() {
 		s.bringBack(s.victim)
-		s.strike(voters, fault.Kill, fault.PowerLoss)
+		s.strike(voters, fault.PowerLoss, fault.Kill)
 	})
 	s.wait(s.Takeover / ticks)
 	s.then(func() {
-		s.bringBack(voters...)
-		s.bridge(func(side, other []string) bool {
+		winnersSide = s.bridge(func(side, other []string) bool {
 			return slices.Contains(side, winner) && slices.Contains(other, s.victim)
 		})
+		s.bringBack(without(voters, winnersSide...)...) // the others would hear no leader, and begin an election
 	})
 	s.serve()
-	s.then(func() { s.bringBack(winner) })
+	s.then(func() { s.bringBack(append(winnersSide, winner)...) })
 	s.serve()
 }
 
@@ -163,13 +163,26 @@ func (s *play) movePauseTo(server string) {
 	s.hasMissed = s.hasMissed || server == ""
 }
 
-// bridge begins the first bridge whose two sides fit, in either order. It lasts until the link ends.
-func (s *play) bridge(fits func(side, other []string) bool) {
+// bridge begins the first bridge whose sides fit, and returns the first of those sides. It lasts until the link ends.
+func (s *play) bridge(fits func(side, other []string) bool) []string {
 	for _, d := range s.takedowns {
-		if f := d.Faults[0]; d.Way == "bridge" && d.isPlain() && (fits(f.Target.Nodes, f.Peers) || fits(f.Peers, f.Target.Nodes)) {
+		if d.Way != "bridge" || !d.isPlain() {
+			continue
+		}
+		side, other := d.Faults[0].Target.Nodes, d.Faults[0].Peers
+		if !fits(side, other) {
+			side, other = other, side
+		}
+		if fits(side, other) {
 			d.Victim = s.victim // who has already returned
 			s.takeAway(d)
-			return
+			return slices.Clone(side)
 		}
 	}
+	return nil
+}
+
+// without returns a list that lacks some servers.
+func without(list []string, servers ...string) []string {
+	return slices.DeleteFunc(slices.Clone(list), func(server string) bool { return slices.Contains(servers, server) })
 }

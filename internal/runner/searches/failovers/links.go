@@ -236,7 +236,7 @@ func (s *play) comeBack(groups [][]string) {
 	staying := slices.Concat(groups[1:]...)
 	s.then(func() {
 		s.strikeInAnyWay(groups[0])
-		s.strike(staying, fault.Kill, fault.PowerLoss)
+		s.strike(staying, fault.PowerLoss, fault.Kill)
 	})
 	s.wait(s.Takeover / briefly)
 	s.then(func() { s.bringBack(staying...) })
