@@ -100,7 +100,7 @@ func TestChainsFindBrokenRules(t *testing.T) {
 		"keeps its uncommitted entries":       "cut.0l.reply.0.leads",
 		"forgets its term":                    "cut.0l.reply.0.comeback",
 		"forgets its vote":                    "kill.0l.reply.0.revote",
-		"gives way to a log of an older term": "pause-stop-clock.0l.reply.0.winner",
+		"gives way to a log of an older term": "kill.0l.reply.0.winner",
 		"votes twice":                         "kill.0l.reply.0.rivals",
 		"gives way to a shorter log":          "pause-stop-clock.0l.reply.0.sleeper",
 		"none":                                "pause.0l.reply.0.election",

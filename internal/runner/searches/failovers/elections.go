@@ -94,16 +94,29 @@ func (s *play) keepCandidateAsleep() {
 	s.serve()
 }
 
-// keepWinnerAsleep moves the pause from the leader to its successor, before that server has told anyone of its victory.
-// So the next candidate is ahead of a leader that has yet to write. That candidate then sleeps in its turn.
+// keepWinnerAsleep restarts the leader at once, so all servers learn of the next election. It pauses the winner before that server has
+// told anyone of its victory. The next candidate is then ahead of a leader that has yet to write, and sleeps in its turn.
 func (s *play) keepWinnerAsleep() {
 	var winner string
+	s.wait(s.Takeover / briefly)
+	s.then(func() { s.bringBack(s.victim) })
 	s.awaitVote(&winner)
 	s.then(func() {
+		s.Takedown = s.gentlestPause()
 		s.movePauseTo(winner)
 		s.victim = cmp.Or(winner, s.victim)
 	})
 	s.keepCandidateAsleep()
+}
+
+// gentlestPause returns the name of the pause that a leader is most likely to survive. It does not notice one that stops its clock.
+func (s *play) gentlestPause() string {
+	const stopClock = "pause-stop-clock"
+	if indexOf(s.takedowns, stopClock, s.victim) >= 0 {
+		return stopClock
+	}
+	d, _ := firstAllowed(s.takedowns, s.victim, []fault.Kind{fault.Pause})
+	return d.Name
 }
 
 // restartVoters pauses the winner of an election, and restarts its voters. The old leader has missed that election, and returns a
@@ -157,10 +170,11 @@ func (s *play) awaitVote(winner *string) {
 // movePauseTo resumes the victim, and pauses another server in the same way. The link has missed its moment if there is no such server.
 func (s *play) movePauseTo(server string) {
 	s.bringBack(s.victim)
-	if i := indexOf(s.takedowns, s.Takedown, server); i >= 0 {
+	if i := indexOf(s.takedowns, s.Takedown, server); i >= 0 && s.takedowns[i].For.Max == 0 {
 		s.takeAway(s.takedowns[i])
+	} else {
+		s.hasMissed = true
 	}
-	s.hasMissed = s.hasMissed || server == ""
 }
 
 // bridge begins the first bridge whose sides fit, and returns the first of those sides. It lasts until the link ends.

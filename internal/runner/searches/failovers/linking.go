@@ -30,11 +30,11 @@ func (t *Table) pilotedFollowUps(d Takedown) (list []FollowUp) {
 	switch isCrash := d.kind() == fault.Kill || d.kind() == fault.PowerLoss; {
 	case !mayStopQuorum(t.takedowns):
 	case d.kind() == fault.Pause:
-		list = slices.Insert(list, 0, Comeback, Sleeper, Winner)
+		list = slices.Insert(list, 0, Comeback, Sleeper)
 	case !isCrash: // it may still believe that it leads
 		list = slices.Insert(list, 0, Comeback)
 	case mayPause:
-		list = interleave([]FollowUp{Rivals, Revote, Rivals, Rivals}, list)
+		list = interleave([]FollowUp{Rivals, Winner, Revote, Rivals, Winner, Rivals, Winner}, list)
 	}
 	return list
 }
