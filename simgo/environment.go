@@ -49,7 +49,7 @@ const AssertionsFile = "/dev/assertions"
 const assertionsVariable = "ANTITHESIS_SDK_LOCAL_OUTPUT"
 
 // nodeEnv has the variables that every node has.
-var nodeEnv = []string{ //faultline:allow package-var it is only read
+var nodeEnv = []string{
 	"HOME=/root", "PATH=/usr/local/bin:/usr/bin:/bin", "USER=root", assertionsVariable + "=" + AssertionsFile,
 }
 

@@ -7,8 +7,8 @@ import (
 
 // These variables have no initial value, and most of their pages never change.
 var (
-	largeTable    [1 << 20]byte
-	largePointers [1 << 14]*int
+	largeTable    [1 << 20]byte //faultline:allow package-var each process has its own
+	largePointers [1 << 14]*int //faultline:allow package-var each process has its own
 )
 
 // Large writes to both variables, and panics if another process has changed them.
