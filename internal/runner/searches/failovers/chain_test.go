@@ -48,6 +48,15 @@ func playTable(t *testing.T, settings search.Settings, answer func(*Chain) (play
 	return made
 }
 
+func TestSeveralServersLosePowerOnlyIfAllMay(t *testing.T) {
+	for kind, want := range map[fault.Kind]bool{fault.Outage: true, fault.Kill: false} {
+		ofAll := Takedown{Faults: []fault.Fault{{Kind: kind, Target: fault.Target{Group: "servers", Pick: fault.All}}}}
+		if got := crashesOfSeveral([]Takedown{ofAll}); slices.Contains(got, fault.PowerLoss) != want {
+			t.Errorf("with %s on all servers, the crashes are %v; want a power loss: %v", kind, got, want)
+		}
+	}
+}
+
 func playsAll(c *Chain) ([]bool, bool) { return slices.Repeat([]bool{true}, len(c.Links)), false }
 
 func mostLinks(made []run.Experiment) (most int) {

@@ -109,7 +109,7 @@ func (s *play) keepWinnerAsleep() {
 	s.keepCandidateAsleep()
 }
 
-// gentlestPause returns the name of the pause that a leader is most likely to survive. It does not notice one that stops its clock.
+// gentlestPause returns the name of the pause that a leader is most likely to survive. If its clock stops too, its timers miss nothing.
 func (s *play) gentlestPause() string {
 	const stopClock = "pause-stop-clock"
 	if indexOf(s.takedowns, stopClock, s.victim) >= 0 {
@@ -133,7 +133,7 @@ func (s *play) restartVoters() {
 	s.wait(s.Takeover / briefly) // for the other votes
 	s.then(func() {
 		s.bringBack(s.victim)
-		s.strike(voters, fault.PowerLoss, fault.Kill)
+		s.strike(voters, crashesOfSeveral(s.takedowns)...)
 	})
 	s.wait(s.Takeover / ticks)
 	s.then(func() {

@@ -236,7 +236,7 @@ func (s *play) comeBack(groups [][]string) {
 	staying := slices.Concat(groups[1:]...)
 	s.then(func() {
 		s.strikeInAnyWay(groups[0])
-		s.strike(staying, fault.PowerLoss, fault.Kill)
+		s.strike(staying, crashesOfSeveral(s.takedowns)...)
 	})
 	s.wait(s.Takeover / briefly)
 	s.then(func() { s.bringBack(staying...) })
@@ -260,6 +260,15 @@ func (s *play) strikeInAnyWay(servers []string, further ...fault.Kind) {
 	kinds := append([]fault.Kind{fault.Isolate, fault.Pause, fault.Kill, fault.PowerLoss}, further...)
 	first := s.draws.Below(uint64(len(kinds)))
 	s.strike(servers, slices.Concat(kinds[first:], kinds[:first], []fault.Kind{fault.Partition})...)
+}
+
+// crashesOfSeveral returns the kinds of crash for several servers at once, with the best first. A power loss finds more than a kill.
+// But a system that relies on its replicas instead of syncs need not survive it, unless the rules let all servers lose power.
+func crashesOfSeveral(takedowns []Takedown) []fault.Kind {
+	if slices.ContainsFunc(takedowns, func(d Takedown) bool { return d.hitsAll() && d.kind() == fault.Outage }) {
+		return []fault.Kind{fault.PowerLoss, fault.Kill}
+	}
+	return []fault.Kind{fault.Kill}
 }
 
 // mayStopQuorum reports whether the rules let all servers be away at once. A link may then do so for a moment too.
